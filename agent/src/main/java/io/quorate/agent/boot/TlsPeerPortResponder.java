@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorate.agent.boot.ConnectionLimiter.LimitedConnection;
+import io.quorate.common.model.Http;
 import io.quorate.common.model.MemberConfig;
-import io.quorate.common.model.MemberConfig.Http;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;

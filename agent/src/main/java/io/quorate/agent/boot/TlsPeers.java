@@ -3,6 +3,7 @@ package io.quorate.agent.boot;
 import io.quorate.agent.boot.Membership.ListedMember;
 import io.quorate.agent.etcd.EtcdGatewayClient;
 import io.quorate.agent.etcd.MemberHttpsClient;
+import io.quorate.agent.etcd.Questions;
 import io.quorate.agent.host.HostFiles;
 import io.quorate.agent.host.Layout;
 import io.quorate.common.model.MemberConfig;
@@ -53,16 +54,7 @@ public final class TlsPeers implements Peers {
         questions.add(Thread.ofVirtual().start(() -> ask(member, other, answers)));
       }
     }
-    long end = System.nanoTime() + ROUND.toNanos();
-    try {
-      for (Thread question : questions) {
-        if (!question.join(Duration.ofNanos(Math.max(1, end - System.nanoTime())))) {
-          question.interrupt(); // closes the socket on which the thread waits
-        }
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+    Questions.await(questions, ROUND);
     return new HashMap<>(answers);
   }
 

@@ -9,6 +9,7 @@ import io.quorate.agent.reconcile.MemberHistory;
 import io.quorate.agent.service.ServiceManager;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.model.ClusterName;
+import io.quorate.common.model.FormerUnit;
 import io.quorate.common.model.HostConfig;
 import io.quorate.common.model.MemberConfig;
 import java.io.IOException;
@@ -114,7 +115,7 @@ final class BootAdmission implements BootWatch.Notes {
    * then: to answer the other members, it would use the port of this member.
    */
   private boolean startsWithFormerUnit(MemberConfig member) {
-    Optional<MemberConfig.FormerUnit> former = member.conduct().formerUnit();
+    Optional<FormerUnit> former = member.conduct().formerUnit();
     try {
       return former.isPresent()
           && (former.get().inUse() || services.formerUnits().state(former.get().name()).enabled());

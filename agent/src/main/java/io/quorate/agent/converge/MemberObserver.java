@@ -20,6 +20,7 @@ import io.quorate.agent.service.ServiceManager;
 import io.quorate.agent.service.ServiceManager.ServiceState;
 import io.quorate.common.model.ClusterName;
 import io.quorate.common.model.EtcdVersion;
+import io.quorate.common.model.FormerUnit;
 import io.quorate.common.model.HostReport;
 import io.quorate.common.model.MemberConfig;
 import io.quorate.common.model.Release;
@@ -87,7 +88,7 @@ final class MemberObserver {
   }
 
   private Optional<MemberState.Units> units(MemberConfig member) throws IOException {
-    Optional<MemberConfig.FormerUnit> former = member.conduct().formerUnit();
+    Optional<FormerUnit> former = member.conduct().formerUnit();
     return former.isEmpty()
         ? Optional.empty()
         : Optional.of(

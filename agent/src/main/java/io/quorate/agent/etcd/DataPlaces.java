@@ -3,8 +3,8 @@ package io.quorate.agent.etcd;
 import io.quorate.agent.host.Layout;
 import io.quorate.common.error.Code;
 import io.quorate.common.error.Problem;
+import io.quorate.common.model.FormerUnit;
 import io.quorate.common.model.MemberConfig;
-import io.quorate.common.model.MemberConfig.FormerUnit;
 import java.nio.file.Path;
 import java.util.regex.Pattern;
 

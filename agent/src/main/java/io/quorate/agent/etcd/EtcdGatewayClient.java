@@ -198,17 +198,7 @@ public final class EtcdGatewayClient implements LocalEtcd {
                     }));
       }
     }
-    long end = System.nanoTime() + round.toNanos();
-    try {
-      for (Thread question : questions) {
-        if (!question.join(Duration.ofNanos(Math.max(1, end - System.nanoTime())))) {
-          question.interrupt(); // closes the socket on which the thread waits
-        }
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      return Set.of();
-    }
+    Questions.await(questions, round);
     return Set.copyOf(serving);
   }
 

@@ -12,6 +12,7 @@ import io.quorate.agent.release.ReleaseStore;
 import io.quorate.agent.service.ServiceManager;
 import io.quorate.common.error.Code;
 import io.quorate.common.error.Problem;
+import io.quorate.common.model.FormerUnit;
 import io.quorate.common.model.HostConfig;
 import io.quorate.common.model.MemberConfig;
 import io.quorate.common.model.Operation;
@@ -176,7 +177,7 @@ public final class Operations {
     Set<ProcessFacts> managed = new HashSet<>();
     for (MemberConfig member : document.get().map(HostConfig::members).orElse(List.of())) {
       tools.services.state(member.id().cluster()).process().ifPresent(managed::add);
-      Optional<MemberConfig.FormerUnit> former = member.conduct().formerUnit();
+      Optional<FormerUnit> former = member.conduct().formerUnit();
       if (former.isPresent()) {
         tools.services.formerUnits().state(former.get().name()).process().ifPresent(managed::add);
       }

@@ -4,9 +4,9 @@ import io.quorate.agent.reconcile.MemberState.Units;
 import io.quorate.agent.service.ServiceManager.ServiceState;
 import io.quorate.common.error.Code;
 import io.quorate.common.error.Problem;
+import io.quorate.common.model.FormerUnit;
 import io.quorate.common.model.HostReport.UnitState;
 import io.quorate.common.model.MemberConfig;
-import io.quorate.common.model.MemberConfig.FormerUnit;
 
 /**
  * Decides what to do with the systemd unit that ran a member before Quorate.

@@ -2,7 +2,7 @@ package io.quorate.agent.service;
 
 import io.quorate.agent.service.ServiceManager.ServiceState;
 import io.quorate.common.model.ClusterName;
-import io.quorate.common.model.MemberConfig.FormerUnit;
+import io.quorate.common.model.FormerUnit;
 import java.io.IOException;
 import java.util.Collection;
 

@@ -8,7 +8,7 @@ import io.quorate.agent.service.ServiceManager.ServiceState;
 import io.quorate.common.error.Code;
 import io.quorate.common.error.Problem;
 import io.quorate.common.model.ClusterName;
-import io.quorate.common.model.MemberConfig.FormerUnit;
+import io.quorate.common.model.FormerUnit;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collection;

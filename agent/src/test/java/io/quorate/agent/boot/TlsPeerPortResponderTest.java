@@ -18,6 +18,7 @@ import io.quorate.agent.host.Layout;
 import io.quorate.agent.host.MemoryHost;
 import io.quorate.agent.host.SetClock;
 import io.quorate.common.model.EtcdVersion;
+import io.quorate.common.model.Http;
 import io.quorate.common.model.MemberConfig;
 import io.quorate.common.model.Release;
 import io.quorate.common.testing.Ports;
@@ -143,7 +144,7 @@ class TlsPeerPortResponderTest {
   @Test
   void itSpeaksHttpOnlyIfTheMembersDo() throws IOException {
     String url = "http://%s:%d".formatted(HERE, member.endpoints().peerPort());
-    MemberConfig unsecured = member.withHttp(new MemberConfig.Http(true, false, false));
+    MemberConfig unsecured = member.withHttp(new Http(true, false, false));
     assertThrows(IOException.class, () -> http.getAsPeer(unsecured, url + TlsPeers.OF_AGENT));
 
     member = memberAt(Ports.free()).withHttp(unsecured.endpoints().http().orElseThrow());
@@ -156,7 +157,7 @@ class TlsPeerPortResponderTest {
   /** The cluster knows the new URL of a member before this one restarts with https. */
   @Test
   void aMemberIsAlsoAskedWithTheProtocolThatItsUrlDoesNotSay() throws IOException {
-    MemberConfig.Http unsecured = new MemberConfig.Http(true, false, false);
+    Http unsecured = new Http(true, false, false);
     member = memberAt(Ports.free()).withHttp(unsecured);
     door.close();
     door = TlsPeerPortResponder.open(context, member, () -> LIST);
@@ -166,7 +167,7 @@ class TlsPeerPortResponderTest {
             "c1", List.of(new ListedMember("1", "m1", false, List.of(listed), List.of())));
     MemberConfig asking = memberAt(Ports.free());
     assertEquals(Set.of(), peers.ask(asking, known).keySet());
-    MemberConfig.Http none = MemberConfig.Http.NONE;
+    Http none = Http.NONE;
     assertEquals(Set.of(listed), peers.ask(asking.withHttp(none), known).keySet());
   }
 
@@ -189,17 +190,8 @@ class TlsPeerPortResponderTest {
 
   private static MemberConfig memberAt(int port) {
     Release release = new Release(EtcdVersion.parse("3.5.30"), "amd64", "0".repeat(64), 1);
-    MemberConfig one = TestMembers.one("c1", "m1", Path.of("/data"), release, 2379, port);
-    return new MemberConfig(
-        one.id(),
-        new MemberConfig.Endpoints(HERE, 2379, port),
-        one.directories(),
-        one.releases(),
-        one.settings(),
-        one.data(),
-        one.formation(),
-        one.certificates(),
-        one.conduct());
+    return TestMembers.one("c1", "m1", Path.of("/data"), release, 2379, port)
+        .withEndpoints(new MemberConfig.Endpoints(HERE, 2379, port));
   }
 
   /**

@@ -10,8 +10,8 @@ import io.quorate.agent.host.MemoryHost;
 import io.quorate.agent.host.SetClock;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.model.EtcdVersion;
+import io.quorate.common.model.FormerUnit;
 import io.quorate.common.model.MemberConfig;
-import io.quorate.common.model.MemberConfig.FormerUnit;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -51,7 +51,7 @@ class FormerDataTest {
             new TreeMap<>(),
             false,
             new TreeMap<>(),
-            new MemberConfig.FormerAuthorities("", ""));
+            new FormerUnit.Authorities("", ""));
     FormerData.of(host, layout, unit).give("etcd");
   }
 

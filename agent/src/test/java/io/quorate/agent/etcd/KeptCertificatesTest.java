@@ -10,8 +10,8 @@ import io.quorate.agent.host.MemoryHost;
 import io.quorate.agent.host.SetClock;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.model.EtcdVersion;
+import io.quorate.common.model.FormerUnit;
 import io.quorate.common.model.MemberConfig;
-import io.quorate.common.model.MemberConfig.FormerUnit;
 import io.quorate.common.pki.Authority;
 import io.quorate.common.pki.CertificateTemplate;
 import io.quorate.common.pki.CertificateTemplate.Usage;
@@ -90,7 +90,7 @@ class KeptCertificatesTest {
                     "key-file", KEY.toString(),
                     "peer-cert-file", CERTIFICATE.toString(),
                     "peer-key-file", KEY.toString())),
-            new MemberConfig.FormerAuthorities(authority, authority)),
+            new FormerUnit.Authorities(authority, authority)),
         Set.of("peer", "server", "agent"));
   }
 

@@ -8,10 +8,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.quorate.agent.host.Layout;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.model.EtcdVersion;
+import io.quorate.common.model.FormerUnit;
+import io.quorate.common.model.Http;
 import io.quorate.common.model.MemberConfig;
-import io.quorate.common.model.MemberConfig.FormerAuthorities;
-import io.quorate.common.model.MemberConfig.FormerUnit;
-import io.quorate.common.model.MemberConfig.Http;
 import io.quorate.common.model.Release;
 import java.nio.file.Path;
 import java.util.List;
@@ -31,17 +30,8 @@ class ListeningUrlsTest {
   }
 
   private static MemberConfig at(String address, Http http) {
-    MemberConfig one = member(http);
-    return new MemberConfig(
-        one.id(),
-        new MemberConfig.Endpoints(address, 2379, 2380, Optional.of(http)),
-        one.directories(),
-        one.releases(),
-        one.settings(),
-        one.data(),
-        one.formation(),
-        one.certificates(),
-        one.conduct());
+    return member(http)
+        .withEndpoints(new MemberConfig.Endpoints(address, 2379, 2380, Optional.of(http)));
   }
 
   private static MemberConfig former(Http http, String advertised, String clients) {
@@ -66,7 +56,7 @@ class ListeningUrlsTest {
                     advertised)),
             false,
             new TreeMap<>(),
-            new FormerAuthorities("", "")),
+            new FormerUnit.Authorities("", "")),
         member.directories());
   }
 

@@ -1,6 +1,7 @@
 package io.quorate.agent.etcd;
 
 import io.quorate.common.model.ClusterName;
+import io.quorate.common.model.FormerUnit;
 import io.quorate.common.model.MemberConfig;
 import io.quorate.common.model.MemberName;
 import io.quorate.common.model.Release;
@@ -46,7 +47,7 @@ public final class TestMembers {
     String data = member.directories().data();
     MemberConfig.Directories directories = new MemberConfig.Directories(data, data + "/member/wal");
     return member.withFormerUnit(
-        new MemberConfig.FormerUnit(
+        new FormerUnit(
             "etcd.service",
             "etcd",
             member.releases().running().version(),
@@ -61,7 +62,7 @@ public final class TestMembers {
                     "key-file", "/ssl/etcd-key.pem",
                     "peer-cert-file", "/ssl/etcd.pem",
                     "peer-key-file", "/ssl/etcd-key.pem")),
-            new MemberConfig.FormerAuthorities(authority, authority)),
+            new FormerUnit.Authorities(authority, authority)),
         directories);
   }
 

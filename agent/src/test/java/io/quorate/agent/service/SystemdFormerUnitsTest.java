@@ -16,8 +16,8 @@ import io.quorate.common.error.Code;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.model.ClusterName;
 import io.quorate.common.model.EtcdVersion;
+import io.quorate.common.model.FormerUnit;
 import io.quorate.common.model.MemberConfig;
-import io.quorate.common.model.MemberConfig.FormerUnit;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -128,7 +128,7 @@ class SystemdFormerUnitsTest {
         new TreeMap<>(),
         false,
         new TreeMap<>(Map.of("key-file", key)),
-        new MemberConfig.FormerAuthorities("", ""));
+        new FormerUnit.Authorities("", ""));
   }
 
   /** Exactly one of the two starts after a boot. */

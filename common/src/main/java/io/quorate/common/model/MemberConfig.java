@@ -3,17 +3,13 @@ package io.quorate.common.model;
 import io.quorate.common.error.Code;
 import io.quorate.common.error.Problem;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * Everything that one etcd member on one host is to be. The agent makes the member match this
@@ -90,57 +86,6 @@ public record MemberConfig(
 
     private String bracketed() {
       return address.contains(":") ? "[" + address + "]" : address;
-    }
-  }
-
-  /**
-   * What members use http for, and not only https. Clusters that were set up without Quorate often
-   * do.
-   *
-   * @param peers members use http among each other
-   * @param clients clients may use http, at the same port as https
-   * @param local programs on the host of a member may use http
-   */
-  public record Http(boolean peers, boolean clients, boolean local) {
-    public static final Http NONE = new Http(false, false, false);
-
-    private static final Pattern HOST = Pattern.compile("https?://(.*):[0-9]+");
-    private static final Set<String> EVERYWHERE = Set.of("0.0.0.0", "[::]");
-
-    /**
-     * True if clients in the network use this URL. Other listeners are {@link #local}, for example
-     * on the loopback address.
-     *
-     * @param url at which etcd listens
-     * @param advertised the URL that etcd tells clients
-     */
-    public static boolean isForClients(String url, String advertised) {
-      String host = host(url);
-      boolean isLoopback = host.matches("localhost|127\\..*|\\[::1]");
-      return EVERYWHERE.contains(host)
-          || host.equals(host(advertised))
-          || (advertised.startsWith("http:") && !isLoopback);
-    }
-
-    private static String host(String url) {
-      Matcher matcher = HOST.matcher(url);
-      return matcher.matches() ? matcher.group(1) : url;
-    }
-
-    /** As in a cluster file. */
-    @Override
-    public String toString() {
-      List<String> uses = new ArrayList<>();
-      if (peers) {
-        uses.add("peers");
-      }
-      if (clients) {
-        uses.add("clients");
-      }
-      if (local) {
-        uses.add("local");
-      }
-      return "[" + String.join(", ", uses) + "]";
     }
   }
 
@@ -263,7 +208,7 @@ public record MemberConfig(
     public static final TrustedAuthorities WITH_FORMER = both(new Trust(0, 1, 0));
 
     /** For a member that still runs as before Quorate. */
-    private static final TrustedAuthorities ONLY_FORMER = both(new Trust(0, 0, 0));
+    static final TrustedAuthorities ONLY_FORMER = both(new Trust(0, 0, 0));
 
     private static TrustedAuthorities both(Trust trust) {
       return new TrustedAuthorities(trust, trust);
@@ -303,105 +248,6 @@ public record MemberConfig(
   }
 
   /**
-   * The systemd unit that ran the member before Quorate managed it, and what the member keeps from
-   * then.
-   *
-   * @param name of the unit
-   * @param user who ran etcd
-   * @param version of the program that the unit starts
-   * @param directories of the data. Here, the write-ahead log is directly in its directory
-   * @param lineage of the data. The data has no stamp as long as this unit runs the member
-   * @param inUse true while this unit runs the member, and false when Quorate's own unit must do it
-   * @param listeners those of etcd's settings that say where it listens, and which address it tells
-   *     clients
-   * @param acceptsAnyClient true if clients need no certificate
-   * @param files the certificates and keys of etcd, by the names of its settings
-   * @param authorities which the members of the cluster trusted before Quorate
-   */
-  public record FormerUnit(
-      String name,
-      String user,
-      EtcdVersion version,
-      Directories directories,
-      String lineage,
-      boolean inUse,
-      SortedMap<String, String> listeners,
-      boolean acceptsAnyClient,
-      SortedMap<String, String> files,
-      FormerAuthorities authorities) {
-    public static final String ADVERTISED = "advertise-client-urls";
-    private static final String METRICS = "listen-metrics-urls";
-    private static final Pattern WITHOUT_ADDRESS = Pattern.compile("https?://0\\.0\\.0\\.0:[0-9]+");
-
-    public FormerUnit {
-      listeners = Collections.unmodifiableSortedMap(new TreeMap<>(listeners));
-      files = Collections.unmodifiableSortedMap(new TreeMap<>(files));
-    }
-
-    /** True if clients used http. The member may have accepted https, too. */
-    public boolean toldClientsHttp() {
-      return listeners.getOrDefault(ADVERTISED, "").startsWith("http:");
-    }
-
-    /** True if the member used http with the other members. */
-    public boolean usedHttp() {
-      return authorities.forPeers().isEmpty();
-    }
-
-    public FormerUnit withInUse(boolean other) {
-      return with(other, listeners);
-    }
-
-    /**
-     * For a member that has another address now. It only keeps listeners for metrics that work
-     * without the former address.
-     */
-    public FormerUnit withoutAddress() {
-      SortedMap<String, String> others = new TreeMap<>(listeners);
-      others.keySet().retainAll(Set.of(METRICS));
-      others.values().removeIf(urls -> !WITHOUT_ADDRESS.matcher(urls).matches());
-      return with(inUse, others);
-    }
-
-    /** True if the member still has the address that it had in this unit. */
-    public boolean hasAddress() {
-      return listeners.containsKey(ADVERTISED);
-    }
-
-    private FormerUnit with(boolean newInUse, SortedMap<String, String> newListeners) {
-      return new FormerUnit(
-          name,
-          user,
-          version,
-          directories,
-          lineage,
-          newInUse,
-          newListeners,
-          acceptsAnyClient,
-          files,
-          authorities);
-    }
-  }
-
-  /**
-   * Certificates as PEM: those that members trust for each other, and for their clients. Empty if
-   * http was used.
-   */
-  public record FormerAuthorities(String forPeers, String forClients) {
-    /** The authorities with which the members begin in Quorate's unit. */
-    public TrustedAuthorities first() {
-      return orFirst(TrustedAuthorities.WITH_FORMER);
-    }
-
-    /** Where http was used, there is no former authority. So Quorate's first one is used there. */
-    private TrustedAuthorities orFirst(TrustedAuthorities former) {
-      return new TrustedAuthorities(
-          forPeers.isEmpty() ? TrustedAuthorities.FIRST.peers() : former.peers(),
-          forClients.isEmpty() ? TrustedAuthorities.FIRST.clients() : former.clients());
-    }
-  }
-
-  /**
    * How the agent treats the member's service.
    *
    * @param restartSerial a higher number asks for a restart
@@ -437,7 +283,7 @@ public record MemberConfig(
     public Conduct {
       unit = Collections.unmodifiableSortedMap(new TreeMap<>(unit));
       // Only Quorate's own unit can be stopped, or prepared for other data.
-      formerUnit = formerUnit.map(former -> former.withInUse(former.inUse && run == Run.RUNNING));
+      formerUnit = formerUnit.map(former -> former.withInUse(former.inUse() && run == Run.RUNNING));
     }
 
     /** For a member that Quorate has installed. */
@@ -583,19 +429,16 @@ public record MemberConfig(
         .withConduct(inOwnUnit.withAcceptedQuorumLoss(Optional.of(Conduct.EXPIRED)));
   }
 
-  /** The same member. It may send requests without TLS to members that use http. */
+  /** The same member. Its agent may send requests without TLS to members that use http. */
   public MemberConfig withHttp(Http http) {
-    return new MemberConfig(
-        id,
+    return withEndpoints(
         new Endpoints(
-            endpoints.address(), endpoints.clientPort(), endpoints.peerPort(), Optional.of(http)),
-        directories,
-        releases,
-        settings,
-        data,
-        formation,
-        certificates,
-        conduct);
+            endpoints.address(), endpoints.clientPort(), endpoints.peerPort(), Optional.of(http)));
+  }
+
+  public MemberConfig withEndpoints(Endpoints newEndpoints) {
+    return new MemberConfig(
+        id, newEndpoints, directories, releases, settings, data, formation, certificates, conduct);
   }
 
   public MemberConfig withReleases(Releases newReleases) {

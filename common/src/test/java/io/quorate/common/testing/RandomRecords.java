@@ -6,10 +6,12 @@ import io.quorate.common.model.AgentVersion;
 import io.quorate.common.model.ClusterName;
 import io.quorate.common.model.EtcdVersion;
 import io.quorate.common.model.ForeignMember;
+import io.quorate.common.model.FormerUnit;
 import io.quorate.common.model.FoundEtcd;
 import io.quorate.common.model.HostConfig;
 import io.quorate.common.model.HostFacts;
 import io.quorate.common.model.HostReport;
+import io.quorate.common.model.Http;
 import io.quorate.common.model.KeySpace;
 import io.quorate.common.model.MemberConfig;
 import io.quorate.common.model.MemberName;
@@ -60,8 +62,7 @@ public final class RandomRecords {
             random.nextBoolean()
                 ? Optional.empty()
                 : Optional.of(
-                    new MemberConfig.Http(
-                        random.nextBoolean(), random.nextBoolean(), random.nextBoolean()))),
+                    new Http(random.nextBoolean(), random.nextBoolean(), random.nextBoolean()))),
         new MemberConfig.Directories(text(), text()),
         new MemberConfig.Releases(release(), list(this::release)),
         map(this::setting),
@@ -90,8 +91,8 @@ public final class RandomRecords {
     return new MemberConfig.Trust(oldest, oldest + 1, oldest + random.nextInt(2));
   }
 
-  private MemberConfig.FormerUnit formerUnit() {
-    return new MemberConfig.FormerUnit(
+  private FormerUnit formerUnit() {
+    return new FormerUnit(
         text(),
         text(),
         version(),
@@ -101,7 +102,7 @@ public final class RandomRecords {
         map(this::text),
         random.nextBoolean(),
         map(this::text),
-        new MemberConfig.FormerAuthorities(text(), text()));
+        new FormerUnit.Authorities(text(), text()));
   }
 
   public Operation operation() {

@@ -2,9 +2,9 @@ package io.quorate.coordinator.session;
 
 import io.quorate.common.error.Code;
 import io.quorate.common.error.Problem;
+import io.quorate.common.model.FormerUnit;
 import io.quorate.common.model.HostName;
 import io.quorate.common.model.MemberConfig;
-import io.quorate.common.model.MemberConfig.FormerAuthorities;
 import io.quorate.common.model.MemberConfig.Trust;
 import io.quorate.common.model.MemberConfig.TrustedAuthorities;
 import io.quorate.common.pki.Certificates;
@@ -79,7 +79,7 @@ final class MemberCertificateIssuer {
     }
     MemberConfig member = limited(issued.document(), spec.certificates().validity());
     ClusterAuthorities cluster = authorities.cluster(id.cluster());
-    FormerAuthorities former = store.formerAuthorities(id.cluster());
+    FormerUnit.Authorities former = store.formerAuthorities(id.cluster());
     TrustedAuthorities trusted = member.authoritiesInOwnUnit();
     Trust servers = store.authoritiesForClients(id.cluster()).and(trusted.clients());
     return new IdentityWire.MemberCertified(

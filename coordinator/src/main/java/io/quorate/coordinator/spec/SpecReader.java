@@ -1,12 +1,13 @@
 package io.quorate.coordinator.spec;
 
 import io.quorate.common.error.Code;
+import io.quorate.common.error.Problem;
 import io.quorate.common.model.ClusterName;
 import io.quorate.common.model.EtcdVersion;
 import io.quorate.common.model.HostName;
+import io.quorate.common.model.Http;
 import io.quorate.common.model.MemberConfig.AfterPowerLoss;
 import io.quorate.common.model.MemberConfig.Drift;
-import io.quorate.common.model.MemberConfig.Http;
 import io.quorate.common.pki.KeyAlgorithm;
 import io.quorate.coordinator.spec.ClusterSpec.Backup;
 import io.quorate.coordinator.spec.ClusterSpec.Certificates;
@@ -117,28 +118,27 @@ final class SpecReader {
   }
 
   private Optional<Http> http(Section root) {
-    List<String> choices = List.of("peers", "clients", "local");
     Set<String> uses = new HashSet<>();
     for (Node entry : root.list("http")) {
-      Section.scalar(entry, "a use of http", problems)
-          .map(scalar -> scalar.getValue())
-          .ifPresent(
-              text -> {
-                if (choices.contains(text)) {
-                  uses.add(text);
-                } else {
-                  problems.add(
-                      entry,
-                      Code.Q1004,
-                      "'%s' is not %s".formatted(SafeYaml.printable(text), oneOf(choices)),
-                      "");
-                }
-              });
+      Section.checked(entry, "a user of http", SpecReader::userOfHttp, problems)
+          .ifPresent(uses::add);
     }
     return uses.isEmpty()
         ? Optional.empty()
         : Optional.of(
             new Http(uses.contains("peers"), uses.contains("clients"), uses.contains("local")));
+  }
+
+  private static String userOfHttp(String text) {
+    List<String> choices = List.of("peers", "clients", "local");
+    if (!choices.contains(text)) {
+      throw Problem.of(
+              Code.Q1004,
+              "'http' can contain %s, but not '%s'"
+                  .formatted(String.join(", ", choices), SafeYaml.printable(text)))
+          .asException();
+    }
+    return text;
   }
 
   private void checkVersion(Section root, EtcdVersion version, boolean isWatched) {

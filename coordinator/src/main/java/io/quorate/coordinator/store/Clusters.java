@@ -3,7 +3,7 @@ package io.quorate.coordinator.store;
 import io.quorate.common.error.Code;
 import io.quorate.common.error.Problem;
 import io.quorate.common.model.ClusterName;
-import io.quorate.common.model.MemberConfig.FormerAuthorities;
+import io.quorate.common.model.FormerUnit;
 import io.quorate.common.model.MemberName;
 import io.quorate.coordinator.plan.Intent;
 import io.quorate.coordinator.spec.ClusterSpec;
@@ -58,7 +58,7 @@ public final class Clusters {
       Instant changed,
       String by,
       Optional<SortedMap<MemberName, String>> processUsers,
-      Optional<FormerAuthorities> formerAuthorities) {
+      Optional<FormerUnit.Authorities> formerAuthorities) {
     /** A cluster that Quorate has set up. */
     public Cluster(
         ClusterName name,
@@ -99,7 +99,7 @@ public final class Clusters {
       return with(text, spec, other, applied, true, at, who);
     }
 
-    public Cluster withFormerAuthorities(FormerAuthorities others) {
+    public Cluster withFormerAuthorities(FormerUnit.Authorities others) {
       return new Cluster(
           name,
           text,

@@ -3,10 +3,9 @@ package io.quorate.coordinator.store;
 import io.quorate.common.error.Code;
 import io.quorate.common.error.Problem;
 import io.quorate.common.model.ClusterName;
+import io.quorate.common.model.FormerUnit;
 import io.quorate.common.model.HostName;
 import io.quorate.common.model.MemberConfig;
-import io.quorate.common.model.MemberConfig.FormerAuthorities;
-import io.quorate.common.model.MemberConfig.FormerUnit;
 import io.quorate.common.model.MemberConfig.Trust;
 import io.quorate.common.model.MemberConfig.TrustedAuthorities;
 import io.quorate.coordinator.plan.ClusterView.Issued;
@@ -215,13 +214,13 @@ public class Store implements AutoCloseable {
    * are empty if Quorate has set it up. After a restore from an old backup, only the hosts know
    * them.
    */
-  public FormerAuthorities formerAuthorities(ClusterName cluster) {
+  public FormerUnit.Authorities formerAuthorities(ClusterName cluster) {
     return hostConfigs.of(cluster).values().stream()
         .flatMap(issued -> issued.document().conduct().formerUnit().stream())
         .map(FormerUnit::authorities)
         .findFirst()
         .or(() -> clusters.find(cluster).flatMap(Cluster::formerAuthorities))
-        .orElseGet(() -> new FormerAuthorities("", ""));
+        .orElseGet(() -> new FormerUnit.Authorities("", ""));
   }
 
   /**

@@ -182,6 +182,17 @@ final class SpecProblemsTest {
         problems(GOOD + "management: steal\n"));
   }
 
+  /** A word that nobody understands must not open a port. */
+  @Test
+  void onlyKnownUsersOfHttpAreAccepted() {
+    assertEquals(
+        List.of(
+            "prod.yaml:7:17 Q1004 'http' can contain peers, clients, local, but not 'everybody'"),
+        problems(GOOD + "http: [clients, everybody]\n"));
+    assertEquals(1, problems(GOOD + "http: {clients: true}\n").size());
+    assertEquals(List.of(), problems(GOOD + "http: []\n"));
+  }
+
   @Test
   void everythingIsToldAtOnceInTheOrderOfTheFile() {
     String text =

@@ -2,8 +2,8 @@ package io.quorate.coordinator.plan.rule;
 
 import io.quorate.common.error.Problem;
 import io.quorate.common.model.HostName;
+import io.quorate.common.model.Http;
 import io.quorate.common.model.MemberConfig;
-import io.quorate.common.model.MemberConfig.Http;
 import io.quorate.common.model.MemberName;
 import io.quorate.coordinator.plan.ClusterView.Placement;
 import io.quorate.coordinator.plan.Decision;
@@ -88,12 +88,7 @@ final class AddressChangeRule implements Rule {
                 limit.isEmpty() || limit.contains(member.name()) || isStarted(member, situation))
         .sorted(
             Comparator.comparing((ClusterSpec.Member member) -> situation.healthy(member.name()))
-                .thenComparing(
-                    member ->
-                        situation
-                            .entry(member.name())
-                            .filter(entry -> isListedAt(situation.peerUrl(member), entry))
-                            .isEmpty()))
+                .thenComparing(member -> !isStarted(member, situation)))
         .toList();
   }
 

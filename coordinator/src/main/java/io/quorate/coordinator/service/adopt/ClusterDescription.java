@@ -4,7 +4,7 @@ import io.quorate.common.model.ClusterName;
 import io.quorate.common.model.EtcdVersion;
 import io.quorate.common.model.FoundEtcd;
 import io.quorate.common.model.HostName;
-import io.quorate.common.model.MemberConfig.Http;
+import io.quorate.common.model.Http;
 import io.quorate.coordinator.apiv1.FoundClusters;
 import io.quorate.coordinator.service.adopt.FoundMember.EtcdOnHost;
 import io.quorate.coordinator.spec.SpecFile;

@@ -155,7 +155,8 @@ public class ExpiredCertificates {
                 .mapToLong(file -> file.path().length() + file.pem().length())
                 .sum();
     if (length > LONGEST) {
-      throw Problem.of(Code.Q1306, "certificates may have %d bytes together".formatted(LONGEST))
+      throw Problem.of(
+              Code.Q1306, "all certificates together can have at most %d bytes".formatted(LONGEST))
           .withState("nothing was changed")
           .asException();
     }

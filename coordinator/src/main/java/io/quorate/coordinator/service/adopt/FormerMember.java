@@ -1,11 +1,10 @@
 package io.quorate.coordinator.service.adopt;
 
 import io.quorate.common.model.EtcdVersion;
+import io.quorate.common.model.FormerUnit;
 import io.quorate.common.model.FoundEtcd;
+import io.quorate.common.model.Http;
 import io.quorate.common.model.MemberConfig;
-import io.quorate.common.model.MemberConfig.FormerAuthorities;
-import io.quorate.common.model.MemberConfig.FormerUnit;
-import io.quorate.common.model.MemberConfig.Http;
 import io.quorate.common.model.MemberDirectory;
 import io.quorate.common.pki.Certificates;
 import io.quorate.coordinator.service.adopt.FoundMember.EtcdOnHost;
@@ -148,7 +147,7 @@ record FormerMember(
         && !process.setting("client-cert-auth").equals("true");
   }
 
-  FormerUnit unit(EtcdVersion version, String lineage, FormerAuthorities authorities) {
+  FormerUnit unit(EtcdVersion version, String lineage, FormerUnit.Authorities authorities) {
     SortedMap<String, String> files = new TreeMap<>();
     neededFiles().stream()
         .filter(setting -> PAIR_FOR_CLIENTS.contains(setting) || PAIR_FOR_PEERS.contains(setting))

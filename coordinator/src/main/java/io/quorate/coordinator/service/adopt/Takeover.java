@@ -2,10 +2,10 @@ package io.quorate.coordinator.service.adopt;
 
 import io.quorate.common.error.Code;
 import io.quorate.common.error.Problem;
+import io.quorate.common.model.FormerUnit;
 import io.quorate.common.model.HostName;
+import io.quorate.common.model.Http;
 import io.quorate.common.model.MemberConfig;
-import io.quorate.common.model.MemberConfig.FormerAuthorities;
-import io.quorate.common.model.MemberConfig.Http;
 import io.quorate.common.model.MemberName;
 import io.quorate.common.model.Operation;
 import io.quorate.common.model.OperationOutcome;
@@ -82,7 +82,7 @@ public final class Takeover {
     refuseIfAny(wanted, obstacles(wanted, existing, processes));
     List<FormerMember> members = members(wanted, processes);
     refuseIfAny(wanted, unreachable(members));
-    FormerAuthorities authorities = authorities(members.getFirst());
+    FormerUnit.Authorities authorities = authorities(members.getFirst());
     Intent intent = Intents.withAuthorities(existing.intent(), authorities.first());
     Situation situation = new Situation(wanted, context.observer().view(wanted, intent));
     if (situation.seen().etcd().authEnabled()) {
@@ -239,14 +239,14 @@ public final class Takeover {
   }
 
   /** The authorities are the same for all members. */
-  private static FormerAuthorities authorities(FormerMember member) {
-    return new FormerAuthorities(
+  private static FormerUnit.Authorities authorities(FormerMember member) {
+    return new FormerUnit.Authorities(
         Pem.encode(List.copyOf(member.authoritiesForPeers())),
         Pem.encode(List.copyOf(member.authoritiesForClients())));
   }
 
   private static SortedMap<HostName, MemberConfig> configs(
-      Situation situation, List<FormerMember> members, FormerAuthorities authorities) {
+      Situation situation, List<FormerMember> members, FormerUnit.Authorities authorities) {
     NextVersion next = NextVersion.of(situation);
     MemberConfigs all =
         next.configs()

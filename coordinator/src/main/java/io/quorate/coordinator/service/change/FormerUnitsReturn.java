@@ -2,9 +2,9 @@ package io.quorate.coordinator.service.change;
 
 import io.quorate.common.error.Code;
 import io.quorate.common.error.Problem;
+import io.quorate.common.model.FormerUnit;
+import io.quorate.common.model.Http;
 import io.quorate.common.model.MemberConfig;
-import io.quorate.common.model.MemberConfig.FormerUnit;
-import io.quorate.common.model.MemberConfig.Http;
 import io.quorate.coordinator.plan.ClusterView.Issued;
 import io.quorate.coordinator.plan.MemberConfigs;
 import io.quorate.coordinator.plan.Situation;

@@ -1,6 +1,6 @@
 package io.quorate.coordinator.service.view;
 
-import io.quorate.common.model.MemberConfig.Http;
+import io.quorate.common.model.Http;
 import io.quorate.common.model.Setting;
 import io.quorate.coordinator.apiv1.PlanView;
 import io.quorate.coordinator.apiv1.PlanView.Change;

@@ -1,8 +1,8 @@
 package io.quorate.coordinator.plan.safety;
 
+import io.quorate.common.model.FormerUnit;
 import io.quorate.common.model.HostName;
 import io.quorate.common.model.MemberConfig;
-import io.quorate.common.model.MemberConfig.FormerUnit;
 import io.quorate.common.model.MemberConfig.Trust;
 import io.quorate.common.model.MemberConfig.TrustedAuthorities;
 import io.quorate.common.model.MemberName;
@@ -112,15 +112,15 @@ record Journey(
 
   /** Quorate has not set up the members. The first ones have moved to its units already. */
   static ClusterView takenOver(ClusterView view, int moved) {
-    return takenOver(view, moved, new MemberConfig.FormerAuthorities("PEERS", "CLIENTS"));
+    return takenOver(view, moved, new FormerUnit.Authorities("PEERS", "CLIENTS"));
   }
 
   static ClusterView takenOverWithoutTls(ClusterView view, int moved) {
-    return takenOver(view, moved, new MemberConfig.FormerAuthorities("", ""));
+    return takenOver(view, moved, new FormerUnit.Authorities("", ""));
   }
 
   private static ClusterView takenOver(
-      ClusterView view, int moved, MemberConfig.FormerAuthorities authorities) {
+      ClusterView view, int moved, FormerUnit.Authorities authorities) {
     SortedMap<HostName, MemberConfig> configs = new TreeMap<>();
     for (ClusterView.Placement placement : view.placements()) {
       MemberConfig config = placement.issued().orElseThrow().document();
