@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A cluster that was set up without TLS changes to https, and its clients do not notice it. */
 @Tag("lab")
+@Tag("soak")
 class HttpsTest {
   private static final String VERSION = "3.5.30";
 
