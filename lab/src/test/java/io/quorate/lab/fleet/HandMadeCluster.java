@@ -208,6 +208,41 @@ final class HandMadeCluster {
         """);
   }
 
+  /**
+   * Restarts the first member with a YAML file instead of its variables, and waits until it serves.
+   */
+  void useYamlFile() {
+    LabHost host = hosts.getFirst();
+    String plain =
+        variables(host)
+            .lines()
+            .filter(line -> !line.contains("_FILE=") && !line.contains("CERT_AUTH"))
+            .map(line -> line.substring("ETCD_".length()).split("=", 2))
+            .map(
+                parts ->
+                    "%s: %s\n"
+                        .formatted(parts[0].toLowerCase(Locale.ROOT).replace('_', '-'), parts[1]))
+            .collect(Collectors.joining());
+    String tls =
+        """
+        %s-transport-security:
+          cert-file: /etc/etcd/ssl/etcd.pem
+          key-file: /etc/etcd/ssl/etcd-key.pem
+          trusted-ca-file: /etc/etcd/ssl/ca.pem
+          client-cert-auth: true
+        """;
+    host.write("/etc/etcd/etcd.conf.yml", plain + tls.formatted("client") + tls.formatted("peer"));
+    unit(
+        host,
+        UNITS.getFirst(),
+        """
+        Type=notify
+        User=etcd
+        ExecStart=/opt/bin/etcd --config-file=/etc/etcd/etcd.conf.yml
+        """);
+    host.run("systemctl", "restart", UNITS.getFirst()).orThrow();
+  }
+
   private void withFlags(LabHost host) {
     // The variables have names that etcd does not know, so only the flags count.
     String onlyTls = variables(host).replace(",http://127.0.0.1:2379", "");

@@ -19,8 +19,8 @@ import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -41,25 +41,35 @@ class TakeoverSoakTest {
 
   private static final List<String> CERTIFICATE_STEPS = List.of("make-keys", "switch-certificates");
 
-  @TempDir private static Path directory;
-  private static LabFleet fleet;
-  private static HandMadeCluster cluster;
-  private static String newer;
+  @TempDir private Path directory;
+  private LabFleet fleet;
+  private HandMadeCluster cluster;
+  private String newer;
 
-  @BeforeAll
-  static void up() {
+  @BeforeEach
+  void up() {
     newer = EtcdReleases.oldest("3.6").orElseThrow().version().toString();
     fleet = LabFleet.up(3, OLD, newer);
     cluster = HandMadeCluster.start(fleet.lab().hosts(), EtcdReleases.require(OLD));
   }
 
-  @AfterAll
-  static void down() {
+  @AfterEach
+  void down() {
     fleet.down();
   }
 
   @Test
-  void noWriteIsLostWhateverDies() throws IOException {
+  void withEnvironmentFileFlagsAndShell() throws IOException {
+    noWriteIsLostWhateverDies();
+  }
+
+  @Test
+  void withYamlFileFlagsAndShell() throws IOException {
+    cluster.useYamlFile();
+    noWriteIsLostWhateverDies();
+  }
+
+  private void noWriteIsLostWhateverDies() throws IOException {
     Path watched = directory.resolve("watched.yaml");
     fleet.quorate("adopt", "h1", "h2", "h3", "--cluster=k8s", "--out=" + watched).orThrow();
     List<String> ids = ids();
@@ -76,7 +86,7 @@ class TakeoverSoakTest {
   }
 
   /** Afterwards, the hosts have no agent. */
-  private static void release() {
+  private void release() {
     List<String> before = cluster.processes();
     crashAt(CERTIFICATE_STEPS);
     Await.until(
@@ -99,14 +109,14 @@ class TakeoverSoakTest {
     assertFalse(cluster.processes().contains(""), () -> cluster.processes().toString());
   }
 
-  private static CommandOutcome replaceAuthorities(String... more) {
+  private CommandOutcome replaceAuthorities(String... more) {
     return fleet.quorate(
         Stream.concat(
                 Stream.of("certs", "rotate-authority", "k8s", "--yes", "--detach"), Stream.of(more))
             .toArray(String[]::new));
   }
 
-  private static void removeOldAuthorities() {
+  private void removeOldAuthorities() {
     Path folder = directory.resolve("new");
     Await.until(
         "the client gets a certificate",
@@ -131,7 +141,7 @@ class TakeoverSoakTest {
         () -> fleet.quorate("events", "k8s", "-n", "100").out());
   }
 
-  private static void takeOver(Path watched) throws IOException {
+  private void takeOver(Path watched) throws IOException {
     crashAt(List.of("journal", "directories", "download", "place-release", "switch-certificates"));
     List<String> before = cluster.processes();
     String text =
@@ -169,18 +179,18 @@ class TakeoverSoakTest {
     return steps.stream().flatMap(step -> Stream.of("before-" + step, "after-" + step)).toList();
   }
 
-  private static void crashAt(List<String> steps) {
+  private void crashAt(List<String> steps) {
     fleet.lab().hosts().forEach(host -> fleet.agent(host).crashAt(points(steps)));
     fleet.awaitConnected(fleet.lab().hosts());
   }
 
-  private static void apply(String file) throws IOException {
+  private void apply(String file) throws IOException {
     Path path = Files.writeString(directory.resolve("k8s.yaml"), file);
     finish(() -> fleet.quorate("apply", "-f", path.toString(), "--yes", "--detach"));
   }
 
   /** Tries again while the coordinator or an agent is down, and waits for the rollout. */
-  private static void finish(Supplier<CommandOutcome> begin) {
+  private void finish(Supplier<CommandOutcome> begin) {
     Await.until(
         "the change is accepted",
         Await.PATIENCE,
@@ -200,7 +210,7 @@ class TakeoverSoakTest {
         () -> fleet.quorate("rollout", "status", "k8s").out());
   }
 
-  private static void awaitHealthy() {
+  private void awaitHealthy() {
     Await.until(
         "k8s is healthy",
         Await.PATIENCE,
@@ -208,13 +218,13 @@ class TakeoverSoakTest {
         () -> fleet.quorate("status", "k8s").out());
   }
 
-  private static void restartCoordinator() {
+  private void restartCoordinator() {
     if (!fleet.coordinator().runs()) {
       fleet.coordinator().startThatDiesAfterSteps();
     }
   }
 
-  private static List<String> ids() {
+  private List<String> ids() {
     JsonArray members = fleet.status("k8s").getJsonArray("members");
     return IntStream.range(0, members.size())
         .mapToObj(i -> members.getJsonObject(i).getString("id"))
