@@ -72,6 +72,12 @@ groups:
         annotations:
           summary: "The certificate of {{ $labels.host }}'s agent ends within two weeks."
           runbook: docs/runbooks/certificate-ending.md
+      - alert: QuorateCoordinatorAuthorityEnding
+        expr: quorate_coordinator_authority_not_after_timestamp_seconds - time() < 90 * 86400
+        labels: {severity: warning}
+        annotations:
+          summary: "The coordinator's own certificate authorities expire within 90 days."
+          runbook: docs/runbooks/certificate-ending.md
       - alert: QuorateDiskFull
         expr: quorate_disk_free_bytes < 0.1 * quorate_disk_total_bytes
         for: 10m

@@ -27,6 +27,7 @@ import io.quorate.coordinator.service.AuthorityReplacement;
 import io.quorate.coordinator.service.ClientCertificates;
 import io.quorate.coordinator.service.ClusterHandover;
 import io.quorate.coordinator.service.ClusterService;
+import io.quorate.coordinator.service.CoordinatorService;
 import io.quorate.coordinator.service.HostService;
 import io.quorate.coordinator.service.JoinTokens;
 import io.quorate.coordinator.service.MemberService;
@@ -212,6 +213,9 @@ final class Coordinator implements AutoCloseable {
                 .setPort(setup.port())
                 .setIdleTimeout((int) IDLE.toSeconds()));
     OperatorService operators = new OperatorService(store, authorities, () -> address, clock);
+    CoordinatorService coordinator =
+        new CoordinatorService(store, authorities.sets(), gateway::isConnected, clock);
+    coordinator.onChange(() -> certificate.update(server));
     Router api =
         ApiRouter.create(
             vertx,
@@ -227,7 +231,8 @@ final class Coordinator implements AutoCloseable {
                     authorities,
                     new JoinTokens(admission.enrolment(), authorities, () -> address),
                     admission.identities(),
-                    operators),
+                    operators,
+                    coordinator),
                 clock,
                 CoordinatorMain.VERSION));
     server.requestHandler(
@@ -243,6 +248,7 @@ final class Coordinator implements AutoCloseable {
     certificate.renewRegularly(server);
     FirstOperator first =
         new FirstOperator(setup.data(), address, store, authorities, operators, clock);
+    coordinator.onChange(first::renewIfDue);
     first.ensure(setup.contextFile());
     first.keepRenewed(vertx);
     store.clusters().list().forEach(c -> workers.wake(c.name()));
@@ -285,7 +291,8 @@ final class Coordinator implements AutoCloseable {
       Authorities authorities,
       JoinTokens tokens,
       AgentIdentities identities,
-      OperatorService operators) {
+      OperatorService operators,
+      CoordinatorService coordinator) {
     Preflight preflight = new Preflight(context, operations);
     ClusterChanges changes = new ClusterChanges(context, preflight, storage);
     MemberService members =
@@ -313,6 +320,7 @@ final class Coordinator implements AutoCloseable {
         new SnapshotService(context, operations, changes, storage),
         new ActivityService(context, operations),
         operators,
+        coordinator,
         context.store().audit());
   }
 

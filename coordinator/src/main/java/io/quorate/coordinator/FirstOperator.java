@@ -8,7 +8,9 @@ import io.quorate.common.pki.SecretFiles;
 import io.quorate.coordinator.cli.context.ContextFile;
 import io.quorate.coordinator.cli.context.ServerContext;
 import io.quorate.coordinator.pki.Authorities;
+import io.quorate.coordinator.pki.Caller;
 import io.quorate.coordinator.pki.Role;
+import io.quorate.coordinator.pki.TrustedSets;
 import io.quorate.coordinator.service.OperatorService;
 import io.quorate.coordinator.store.Store;
 import io.vertx.core.Vertx;
@@ -18,7 +20,9 @@ import java.nio.file.Path;
 import java.security.KeyPair;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,6 +39,9 @@ import org.slf4j.LoggerFactory;
  *       is left. The key stays the same, and the certificate file is replaced atomically. So the
  *       contexts that name these files always work. The old certificate also stays valid until it
  *       expires.
+ *   <li>The certificate is also renewed when the coordinator's authorities change. With new
+ *       authorities it gets a new key, because whoever has copied the old authorities also has the
+ *       old key.
  *   <li>If the first operator was revoked, the certificate is not renewed.
  *   <li>If one of the files was damaged after the first start, this is reported in the log. The
  *       coordinator starts anyway.
@@ -124,20 +131,31 @@ final class FirstOperator {
   /**
    * Returns whether the certificate was renewed. If the renewal fails, the next check tries again.
    */
-  boolean renewIfDue() {
+  synchronized boolean renewIfDue() {
     Path file = context.certificate();
     try {
       X509Certificate certificate = Certificates.fromPem(Files.readString(file)).getFirst();
       if (store.operators().find(Certificates.serial(certificate)).isEmpty()) {
         remember(certificate);
       }
-      if (clock
-          .instant()
-          .isBefore(certificate.getNotAfter().toInstant().minus(VALIDITY.dividedBy(2)))) {
+      KeyPair keys = Keys.pairFromPem(Files.readString(context.key()));
+      if (!isDue(certificate, keys)) {
         return false;
       }
-      Optional<X509Certificate> fresh = operators.renew(certificate, NAME, Role.ADMIN, VALIDITY);
+      if (TrustedSets.in(certificate).signer() != authorities.sets().trusted().signer()) {
+        keys = Keys.generate(KeyAlgorithm.ECDSA_P256);
+      }
+      Optional<X509Certificate> fresh =
+          operators.renew(
+              certificate,
+              new Caller(NAME, Role.ADMIN),
+              keys.getPublic(),
+              clock.instant().plus(VALIDITY),
+              "coordinator");
       if (fresh.isPresent()) {
+        // The certificate comes last, so that the renewal is still due after a crash.
+        SecretFiles.write(context.ca(), Pem.encode(authorities.coordinatorAuthorities()));
+        SecretFiles.write(context.key(), Keys.toPem(keys));
         SecretFiles.write(file, Pem.encode(fresh.get()));
         LOG.info(
             "renewed the certificate of the first operator; it is valid until {}",
@@ -152,6 +170,19 @@ final class FirstOperator {
           e.getMessage());
       return false;
     }
+  }
+
+  private boolean isDue(X509Certificate certificate, KeyPair keys) {
+    Instant end = certificate.getNotAfter().toInstant();
+    // No certificate ends later than its authority. So in the authority's last year, a new one
+    // would not help.
+    boolean endsSoon =
+        !clock.instant().isBefore(end.minus(VALIDITY.dividedBy(2)))
+            && end.plus(LOOK).isBefore(authorities.sets().notAfter());
+    return endsSoon
+        || operators.identify(List.of(certificate)).isEmpty()
+        || !TrustedSets.in(certificate).equals(authorities.sets().trusted())
+        || !certificate.getPublicKey().equals(keys.getPublic());
   }
 
   private void remember(X509Certificate certificate) {

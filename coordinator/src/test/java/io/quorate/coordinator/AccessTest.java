@@ -16,6 +16,7 @@ import io.quorate.common.pki.Certificates;
 import io.quorate.common.pki.Credentials;
 import io.quorate.common.pki.KeyAlgorithm;
 import io.quorate.common.pki.Keys;
+import io.quorate.common.pki.Pin;
 import io.quorate.common.wire.v1.Agent;
 import io.quorate.common.wire.v1.FetchBlobRequest;
 import io.quorate.common.wire.v1.FromAgent;
@@ -141,6 +142,11 @@ class AccessTest {
       GET /v1/operators                                              admin
       POST /v1/operators                                             admin
       POST /v1/operators/{id}/revoke                                 admin
+      POST /v1/operators/renew                                       viewer
+      GET  /v1/coordinator/authorities                               admin
+      POST /v1/coordinator/authorities/start                         admin
+      POST /v1/coordinator/authorities/revert                        admin
+      POST /v1/coordinator/authorities/finish                        admin
       POST /v1/plans                                                 viewer
       GET /v1/plans/{id}                                             viewer
       POST /v1/plans/{id}/apply                                      operator
@@ -184,7 +190,8 @@ class AccessTest {
                 Instant.now(),
                 "test",
                 Instant.now().plusSeconds(1_000),
-                Optional.of(Instant.now())));
+                Optional.of(Instant.now()),
+                Optional.of(Pin.of(revokedOperator.certificate()).text())));
     Hosts.Host host = store.hosts().find(REVOKED_HOST).orElseThrow();
     store.hosts().save(host.revokedAt(Instant.now()));
     MemberConfig.Id member = new MemberConfig.Id(Samples.PROD, MemberName.of("etcd-1"));

@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.common.pki.Certificates;
 import io.quorate.common.pki.Credentials;
+import io.quorate.common.pki.Keys;
+import io.quorate.common.pki.Pem;
 import io.quorate.coordinator.pki.Authorities;
 import io.quorate.coordinator.pki.Caller;
 import io.quorate.coordinator.pki.Role;
@@ -70,6 +72,55 @@ class FirstOperatorTest {
   @Test
   void isRenewedAtAStartAfterItsEnd() throws IOException {
     now = now.plus(Duration.ofDays(730));
+    first.ensure(Optional.empty());
+    assertTrue(caller(certificate()).isPresent());
+  }
+
+  /** Whoever has copied the old authorities has also copied the old key. */
+  @Test
+  void getsANewKeyWithNewAuthoritiesAlsoAfterACrashBetweenItsFiles() throws IOException {
+    X509Certificate old = certificate();
+    authorities.sets().start();
+    assertTrue(first.renewIfDue());
+    Files.writeString(file("operator.crt"), Pem.encode(old));
+    first.ensure(Optional.empty());
+    assertNotEquals(old.getPublicKey(), certificate().getPublicKey());
+    assertEquals(
+        Keys.pairFromPem(Files.readString(file("operator.key"))).getPublic(),
+        certificate().getPublicKey());
+  }
+
+  /** As docs/coordinator-authorities.md describes it. */
+  @Test
+  void worksAgainAfterTheAuthoritiesHaveExpired() throws IOException {
+    now = authorities.sets().notAfter().minus(Duration.ofDays(10));
+    assertTrue(first.renewIfDue());
+    assertFalse(first.renewIfDue(), "another certificate would end at the same time");
+    now = now.plus(Duration.ofDays(20));
+    assertEquals(Optional.empty(), caller(certificate()));
+    Files.createFile(data.resolve("pki/removed.1"));
+    start();
+    assertTrue(caller(certificate()).isPresent());
+    assertEquals(
+        Pem.encode(authorities.coordinatorAuthorities()), Files.readString(file("ca.crt")));
+  }
+
+  @Test
+  void isRenewedIfAnEarlyVersionHasNotRecordedItsDigest() throws IOException {
+    Operators.Operator it = store.operators().list().getFirst();
+    store
+        .operators()
+        .save(
+            new Operators.Operator(
+                it.serial(),
+                it.name(),
+                it.role(),
+                it.added(),
+                it.by(),
+                it.notAfter(),
+                it.revoked(),
+                Optional.empty()));
+    assertEquals(Optional.empty(), caller(certificate()));
     first.ensure(Optional.empty());
     assertTrue(caller(certificate()).isPresent());
   }

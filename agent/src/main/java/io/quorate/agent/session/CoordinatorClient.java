@@ -19,6 +19,7 @@ import io.vertx.grpc.client.GrpcClientRequest;
 import io.vertx.grpc.client.GrpcClientResponse;
 import io.vertx.grpc.common.GrpcStatus;
 import io.vertx.grpc.common.ServiceMethod;
+import java.security.cert.CertPathBuilderException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -109,6 +110,15 @@ final class CoordinatorClient implements AutoCloseable {
                     "the certificate authority of %s does not match the pin; the token was not sent"
                         .formatted(endpoint))
                 .withRemedy("compare the pin with: quorate host token --host NAME"),
+            failure);
+      }
+      if (cause instanceof CertPathBuilderException) {
+        return new QuorateException(
+            Problem.of(
+                    Code.Q1217,
+                    "this host does not know the certificate authority of %s; if it was replaced, the host must join again"
+                        .formatted(endpoint))
+                .withRemedy("quorate explain Q1217"),
             failure);
       }
       if (cause instanceof PinnedTrust.WrongTimeException) {

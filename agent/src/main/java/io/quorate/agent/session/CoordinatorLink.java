@@ -42,7 +42,8 @@ import org.slf4j.LoggerFactory;
  * Keeps the agent connected to a coordinator. One virtual thread repeats these steps:
  *
  * <ol>
- *   <li>If the agent's certificate is due for renewal, renew it.
+ *   <li>If the agent's certificate is due for renewal, or the coordinator has asked for a renewal,
+ *       renew it.
  *   <li>Open a stream to the current coordinator, send a hello, and serve the stream until it ends.
  *   <li>If there is a known reason for the end, such as a failure or a refusal, choose the next
  *       coordinator.
@@ -79,6 +80,8 @@ public final class CoordinatorLink implements AutoCloseable {
   private final Thread thread;
   private volatile Optional<Stream> live = Optional.empty();
   private volatile long renewAgain = System.nanoTime();
+  private volatile boolean renewalRequested;
+  private volatile boolean renewalFailed;
   private volatile boolean closed;
 
   /** The facts about this agent in its hello that do not change while it runs. */
@@ -162,20 +165,24 @@ public final class CoordinatorLink implements AutoCloseable {
   }
 
   private boolean renewalDue() {
-    return System.nanoTime() - renewAgain >= 0
-        && !clock.instant().isBefore(coordinators.identity().renewal(jitter));
+    boolean hasWaited = System.nanoTime() - renewAgain >= 0;
+    if (renewalRequested) {
+      // Each attempt ends the stream, so an agent with a full disk must not try it at each request.
+      return hasWaited || !renewalFailed;
+    }
+    return hasWaited && !clock.instant().isBefore(coordinators.identity().renewal(jitter));
   }
 
-  /**
-   * Tries to renew the certificate. A failure does not matter yet, because about half of the
-   * validity of the present certificate is left.
-   */
+  /** Tries to renew the certificate. After a failure, the agent continues with the present one. */
   private void renew() {
     renewAgain = System.nanoTime() + RENEW_AGAIN.toNanos();
+    renewalRequested = false;
     try {
       coordinators.renew();
+      renewalFailed = false;
       log.info("renewed the certificate of {}", coordinators.identity().host());
     } catch (IOException | QuorateException e) {
+      renewalFailed = true;
       log.warn("the certificate could not be renewed yet: {}", e.getMessage());
     }
   }
@@ -347,6 +354,11 @@ public final class CoordinatorLink implements AutoCloseable {
     @Override
     public void openTunnel(OpenTunnel wish) {
       tunnels.open(wish);
+    }
+
+    @Override
+    public void renewCertificate() {
+      renewalRequested = true;
     }
 
     private void tell(Runnable message) {

@@ -70,7 +70,9 @@ public final class HostJoiner {
     Optional<Identity> already = files.load();
     if (already.isPresent()) {
       throw Problem.of(Code.Q1213, "this host has already joined, as " + already.get().host())
-          .withRemedy("to join again, move the agent's identity directory away")
+          .withRemedy(
+              "to join again, stop the agent, and run: mv %1$s %1$s.$(date +%%s)"
+                  .formatted(files.directory()))
           .asException();
     }
     QuorateException last =

@@ -41,6 +41,10 @@ public final class IdentityFiles {
     }
   }
 
+  Path directory() {
+    return directory;
+  }
+
   public Optional<Identity> load() {
     try {
       Optional<String> identity = SecretFiles.read(directory.resolve("identity.pem"));

@@ -12,6 +12,7 @@ import io.quorate.common.wire.WireMapper;
 import io.quorate.common.wire.v1.FromAgent;
 import io.quorate.common.wire.v1.Hello;
 import io.quorate.common.wire.v1.OpenTunnel;
+import io.quorate.common.wire.v1.Ping;
 import io.quorate.common.wire.v1.Pong;
 import io.quorate.common.wire.v1.ToAgent;
 import io.quorate.common.wire.v1.Welcome;
@@ -65,6 +66,11 @@ final class LinkSession {
     /** The coordinator wants to connect to a member that Quorate does not manage. */
     void openTunnel(OpenTunnel wish);
 
+    /**
+     * The coordinator's authorities have changed. A new certificate comes with the present ones.
+     */
+    void renewCertificate();
+
     void closed(Optional<Problem> why);
   }
 
@@ -111,11 +117,7 @@ final class LinkSession {
         case WELCOME -> open(message.getWelcome());
         case DESIRED -> listener.desired(WireMapper.fromWire(message.getDesired()));
         case OPERATION -> operation(message.getOperation());
-        case PING ->
-            write(
-                FromAgent.newBuilder()
-                    .setPong(Pong.newBuilder().setNonce(message.getPing().getNonce()))
-                    .build());
+        case PING -> answer(message.getPing());
         case OUTCOME_RECEIVED -> outcomes.received(message.getOutcomeReceived().getOperationId());
         case OPEN_TUNNEL -> listener.openTunnel(message.getOpenTunnel());
         case GOODBYE -> close(Optional.of(WireMapper.fromWire(message.getGoodbye())));
@@ -123,6 +125,13 @@ final class LinkSession {
       }
     } catch (QuorateException refusal) {
       close(Optional.of(refusal.problem()));
+    }
+  }
+
+  private void answer(Ping ping) {
+    write(FromAgent.newBuilder().setPong(Pong.newBuilder().setNonce(ping.getNonce())).build());
+    if (ping.getRenewCertificate()) {
+      listener.renewCertificate();
     }
   }
 

@@ -43,6 +43,7 @@ public enum Code {
   Q1214("too many new certificates for one host"),
   Q1215("what a host claims about its configuration is not believed"),
   Q1216("two hosts claim the same member"),
+  Q1217("a host has missed the replacement of the coordinator's authorities"),
   // 13xx the coordinator, its API and store
   Q1301("bad configuration"),
   Q1302("not allowed"),
@@ -66,6 +67,7 @@ public enum Code {
   Q1320("a change is too large"),
   Q1321("the cluster is only watched"),
   Q1322("expired certificates cannot be replaced"),
+  Q1323("the replacement of the coordinator's authorities is not finished"),
   // 14xx the command line
   Q1401("coordinator unreachable"),
   Q1402("no context: the command line does not know a coordinator"),

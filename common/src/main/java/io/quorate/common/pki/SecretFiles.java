@@ -9,6 +9,8 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFileAttributeView;
+import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.EnumSet;
@@ -33,6 +35,34 @@ public final class SecretFiles {
   private SecretFiles() {}
 
   public static void write(Path file, String text) throws IOException {
+    publish(writeBeside(file, text), file);
+  }
+
+  /**
+   * Like {@link #write}, but the file keeps its owner, group and mode, because other programs may
+   * read it.
+   */
+  public static void replace(Path file, String text) throws IOException {
+    publish(writeAlike(file, text), file);
+  }
+
+  /** Throws the exception with which {@link #replace} would fail now. Does not change the file. */
+  public static void checkReplaceable(Path file) throws IOException {
+    Files.delete(writeAlike(file, "test"));
+  }
+
+  private static Path writeAlike(Path file, String text) throws IOException {
+    PosixFileAttributes old = Files.readAttributes(file, PosixFileAttributes.class);
+    Path fresh = writeBeside(file, text);
+    PosixFileAttributeView attributes =
+        Files.getFileAttributeView(fresh, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS);
+    attributes.setGroup(old.group());
+    attributes.setPermissions(old.permissions());
+    attributes.setOwner(old.owner());
+    return fresh;
+  }
+
+  private static Path writeBeside(Path file, String text) throws IOException {
     Path fresh = file.resolveSibling("." + file.getFileName() + ".new");
     Files.deleteIfExists(fresh); // left behind by a crash
     try (FileChannel channel =
@@ -46,6 +76,10 @@ public final class SecretFiles {
       }
       channel.force(true);
     }
+    return fresh;
+  }
+
+  private static void publish(Path fresh, Path file) throws IOException {
     Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
     sync(file.resolveSibling("."));
   }

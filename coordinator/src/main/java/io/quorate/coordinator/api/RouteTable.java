@@ -6,6 +6,7 @@ import io.quorate.coordinator.api.noun.AdoptionRoutes;
 import io.quorate.coordinator.api.noun.AgentUpgradeRoutes;
 import io.quorate.coordinator.api.noun.CatalogueRoutes;
 import io.quorate.coordinator.api.noun.ClusterRoutes;
+import io.quorate.coordinator.api.noun.CoordinatorRoutes;
 import io.quorate.coordinator.api.noun.HostRoutes;
 import io.quorate.coordinator.api.noun.MemberRoutes;
 import io.quorate.coordinator.api.noun.OperatorRoutes;
@@ -28,7 +29,7 @@ public final class RouteTable {
     List<Route> routes = new ArrayList<>();
     Stream.of(
             PlanRoutes.of(services.clusters()),
-            ClusterRoutes.of(services.clusters()),
+            ClusterRoutes.of(services.clusters(), services.coordinator()),
             RolloutRoutes.of(services.rollouts()),
             MemberRoutes.of(services.members()),
             SnapshotRoutes.of(services.snapshots()),
@@ -37,6 +38,7 @@ public final class RouteTable {
             AdoptionRoutes.of(services.adoption(), services.certificates()),
             CatalogueRoutes.of(services.releases()),
             OperatorRoutes.of(services.operators()),
+            CoordinatorRoutes.of(services.coordinator()),
             ActivityRoutes.of(services.activity(), services.audit(), setup.version(), pause))
         .forEach(routes::addAll);
     routes.addAll(MachineRoutes.of(services, setup.version(), List.copyOf(routes)));

@@ -12,7 +12,8 @@ public record OperatorView(
     Instant added,
     String by,
     Instant notAfter,
-    Optional<Instant> revoked) {
+    Optional<Instant> revoked,
+    boolean authorityRemoved) {
 
   public record All(List<OperatorView> operators) {
     public All {

@@ -248,4 +248,15 @@ public final class Requests {
   public record Operator(String name, String role, String csrPem, Optional<Long> ttlSeconds) {}
 
   public record Credential(String commonName, String csrPem, Optional<Long> ttlSeconds) {}
+
+  /**
+   * Ends the replacement of the coordinator's authorities.
+   *
+   * @param accept hosts.locked-out, operators.locked-out
+   */
+  public record RemoveAuthorities(List<String> accept) {
+    public RemoveAuthorities {
+      accept = List.copyOf(accept);
+    }
+  }
 }

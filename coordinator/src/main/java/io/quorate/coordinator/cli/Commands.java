@@ -20,6 +20,7 @@ import io.quorate.coordinator.cli.cluster.RolloutCommand;
 import io.quorate.coordinator.cli.cluster.StatusCommand;
 import io.quorate.coordinator.cli.core.Session;
 import io.quorate.coordinator.cli.fleet.AdoptCommand;
+import io.quorate.coordinator.cli.fleet.CoordinatorCommand;
 import io.quorate.coordinator.cli.fleet.ForgetCommand;
 import io.quorate.coordinator.cli.fleet.HostCommand;
 import io.quorate.coordinator.cli.fleet.OperatorCommand;
@@ -42,6 +43,7 @@ final class Commands {
     ALL.put("release", ReleaseCommand::new);
     ALL.put("host", HostCommand::new);
     ALL.put("operator", OperatorCommand::new);
+    ALL.put("coordinator", CoordinatorCommand::new);
     ALL.put("validate", ValidateCommand::new);
     ALL.put("check", CheckCommand::new);
     ALL.put("plan", PlanCommand::new);

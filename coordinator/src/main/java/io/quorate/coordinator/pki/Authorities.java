@@ -21,6 +21,7 @@ import java.security.KeyPair;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.security.PublicKey;
+import java.security.SecureRandom;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -38,19 +39,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the coordinator's own certificate authorities, in a directory that only the coordinator can
- * read. There are three: one certifies the coordinator, one the agents, and one the operators. They
- * are separate, so that none of them can issue certificates for the others' purpose. Each cluster
- * has two more authorities ({@link ClusterAuthorities}).
+ * Issues and checks certificates with the coordinator's own authorities ({@link AuthoritySets}).
+ * Each cluster has two more authorities ({@link ClusterAuthorities}). All are in a directory that
+ * only the coordinator can read.
  *
  * <ol>
- *   <li>An authority is created when it is first needed, in one atomic write. It is never created
- *       again.
  *   <li>The subject, names and usages of a certificate come from the arguments, which the callers
  *       take from the coordinator's own records. Only the public key comes from a request.
- *   <li>The serial number of an agent's certificate is a digest of its host and public key. If a
- *       reply is lost, the agent sends the same request again, and gets a certificate with the same
- *       serial number. So it does not matter which of the two certificates arrives.
+ *   <li>The serial number of an agent's certificate contains a digest of its host and public key.
+ *       If a reply is lost, the agent sends the same request again, and gets a certificate with the
+ *       same serial number. So it does not matter which of the two certificates arrives.
  * </ol>
  */
 public final class Authorities {
@@ -59,6 +57,7 @@ public final class Authorities {
   /** This file is beside the authorities of a cluster if their keys have left the coordinator. */
   private static final String COPIED = "keys-were-copied";
 
+  private static final SecureRandom RANDOM = new SecureRandom();
   private static final Duration SERVER_VALIDITY = Duration.ofDays(90);
   private static final Duration SERVER_RENEWAL = Duration.ofDays(30);
   private static final Duration AGENT_VALIDITY = Duration.ofDays(90);
@@ -68,17 +67,13 @@ public final class Authorities {
 
   private final Path directory;
   private final InstantSource clock;
-  private final Authority coordinator;
-  private final Authority agents;
-  private final Authority operators;
+  private final AuthoritySets sets;
   private final Map<ClusterName, ClusterAuthorities> clusters = new HashMap<>();
 
   private Authorities(Path directory, InstantSource clock) {
     this.directory = directory;
     this.clock = clock;
-    this.coordinator = authority("coordinator-ca", "Quorate coordinator authority");
-    this.agents = authority("agents-ca", "Quorate agents authority");
-    this.operators = authority("operators-ca", "Quorate operators authority");
+    this.sets = new AuthoritySets(directory, clock);
   }
 
   /** Opens the directory, and creates the authorities that are missing. Blocks. */
@@ -91,14 +86,18 @@ public final class Authorities {
     return new Authorities(directory, clock);
   }
 
+  public AuthoritySets sets() {
+    return sets;
+  }
+
   /** The pin that an operator copies to a new host or workstation. */
   public Pin pin() {
-    return Pin.of(coordinator.certificate());
+    return sets.pin();
   }
 
   /** The authorities that agents and operators trust when they connect to the coordinator. */
   public List<X509Certificate> coordinatorAuthorities() {
-    return List.of(coordinator.certificate());
+    return sets.inUse().all().map(set -> set.coordinator().certificate()).toList();
   }
 
   /**
@@ -106,7 +105,10 @@ public final class Authorities {
    * the client.
    */
   public List<X509Certificate> clientAuthorities() {
-    return List.of(agents.certificate(), operators.certificate());
+    return sets.inUse()
+        .all()
+        .flatMap(set -> Stream.of(set.agents().certificate(), set.operators().certificate()))
+        .toList();
   }
 
   /**
@@ -116,52 +118,80 @@ public final class Authorities {
    */
   public synchronized Credentials coordinator(List<String> names) {
     Path file = directory.resolve("coordinator.pem");
+    Optional<Credentials> stored = stored(file).filter(it -> fits(it.certificate(), names));
+    if (stored.isPresent()) {
+      return stored.get();
+    }
+    Authority authority = coordinatorAuthority();
+    KeyPair keys = Keys.generate(KeyAlgorithm.ECDSA_P256);
+    X509Certificate certificate =
+        authority.issue(
+            CertificateTemplate.of(
+                    "Quorate coordinator", SERVER_VALIDITY, CertificateTemplate.Usage.SERVER)
+                .withNames(names),
+            keys.getPublic(),
+            clock.instant());
+    Credentials fresh =
+        new Credentials(keys.getPrivate(), List.of(certificate, authority.certificate()));
     try {
-      Optional<Credentials> stored = SecretFiles.read(file).map(Credentials::fromPem);
-      if (stored.isPresent() && fits(stored.get().certificate(), names)) {
-        return stored.get();
-      }
-      KeyPair keys = Keys.generate(KeyAlgorithm.ECDSA_P256);
-      X509Certificate certificate =
-          coordinator.issue(
-              CertificateTemplate.of(
-                      "Quorate coordinator", SERVER_VALIDITY, CertificateTemplate.Usage.SERVER)
-                  .withNames(names),
-              keys.getPublic(),
-              clock.instant());
-      Credentials fresh =
-          new Credentials(keys.getPrivate(), List.of(certificate, coordinator.certificate()));
       SecretFiles.write(file, fresh.toPem());
-      return fresh;
+    } catch (IOException e) {
+      // Use it anyway: clients may no longer trust the authority of the previous certificate.
+      LOG.warn("the new server certificate cannot be stored in {}: {}", file, e.getMessage());
+    }
+    return fresh;
+  }
+
+  private static Optional<Credentials> stored(Path file) {
+    try {
+      return SecretFiles.read(file).map(Credentials::fromPem);
     } catch (IOException | IllegalArgumentException e) {
-      throw AuthorityFile.failed(file, e);
+      LOG.warn(
+          "the server certificate {} cannot be read, and is replaced: {}", file, e.getMessage());
+      return Optional.empty();
     }
   }
 
   /** Signs the certificate of an agent. It is valid only for this host, and only for a client. */
   public X509Certificate agent(HostName host, PublicKey key) {
-    return agents.issue(
-        CertificateTemplate.of(host.value(), AGENT_VALIDITY, CertificateTemplate.Usage.CLIENT)
-            .withUri(AGENT_URI + host)
-            .withSerial(agentSerial(host, key)),
-        key,
-        clock.instant());
+    AuthoritySets.InUse inUse = sets.inUse();
+    return inUse
+        .signer()
+        .agents()
+        .issue(
+            CertificateTemplate.of(host.value(), AGENT_VALIDITY, CertificateTemplate.Usage.CLIENT)
+                .withUri(AGENT_URI + host)
+                .withSerial(inUse.numbers().serial(agentSerial(host, key))),
+            key,
+            clock.instant());
   }
 
   /**
-   * Returns the serial number, in hexadecimal, that {@link #agent} gives to this key on this host.
+   * True if {@link #agent} gives this serial number to this key on this host, in any phase of a
+   * replacement.
    */
-  public String serialOf(HostName host, PublicKey key) {
-    return agentSerial(host, key).toString(16);
+  public static boolean isSerialOf(String serial, HostName host, PublicKey key) {
+    return TrustedSets.inSerial(serial).serial(agentSerial(host, key)).toString(16).equals(serial);
   }
 
   public X509Certificate operator(String name, Role role, PublicKey key, Duration validity) {
-    return operators.issue(
-        CertificateTemplate.of(name, validity, CertificateTemplate.Usage.CLIENT)
-            .withOrganization(role.text())
-            .withUri(OPERATOR_URI + java.net.URLEncoder.encode(name, StandardCharsets.UTF_8)),
-        key,
-        clock.instant());
+    return operator(name, role, key, clock.instant().plus(validity));
+  }
+
+  public X509Certificate operator(String name, Role role, PublicKey key, Instant end) {
+    Instant now = clock.instant();
+    AuthoritySets.InUse inUse = sets.inUse();
+    return inUse
+        .signer()
+        .operators()
+        .issue(
+            CertificateTemplate.of(
+                    name, Duration.between(now, end), CertificateTemplate.Usage.CLIENT)
+                .withOrganization(role.text())
+                .withSerial(inUse.numbers().serial(new BigInteger(127, RANDOM).setBit(126)))
+                .withUri(OPERATOR_URI + java.net.URLEncoder.encode(name, StandardCharsets.UTF_8)),
+            key,
+            now);
   }
 
   /**
@@ -177,15 +207,20 @@ public final class Authorities {
     }
     String serial = Certificates.serial(certificate);
     List<String> uris = Certificates.uris(certificate);
-    if (uris.size() != 1) {
+    int signer = TrustedSets.inSerial(serial).signer();
+    Optional<AuthoritySet> set = sets.inUse().all().filter(it -> it.number() == signer).findFirst();
+    if (uris.size() != 1 || set.isEmpty()) {
       return Optional.empty();
     }
     String uri = uris.get(0);
-    if (uri.startsWith(AGENT_URI) && agents.signed(certificate)) {
-      return Optional.of(
-          new ClientIdentity.Agent(HostName.of(uri.substring(AGENT_URI.length())), serial));
+    if (uri.startsWith(AGENT_URI) && set.get().agents().signed(certificate)) {
+      HostName host = HostName.of(uri.substring(AGENT_URI.length()));
+      // Otherwise somebody with the authority's key could use the recorded serial number of a host.
+      return isSerialOf(serial, host, certificate.getPublicKey())
+          ? Optional.of(new ClientIdentity.Agent(host, serial))
+          : Optional.empty();
     }
-    if (uri.startsWith(OPERATOR_URI) && operators.signed(certificate)) {
+    if (uri.startsWith(OPERATOR_URI) && set.get().operators().signed(certificate)) {
       List<String> names = Certificates.subject(certificate, "CN");
       List<String> roles = Certificates.subject(certificate, "O");
       return names.size() == 1 && roles.size() == 1
@@ -203,12 +238,13 @@ public final class Authorities {
    * the same coordinator.
    */
   public byte[] signConfiguration(HostName host, byte[] configuration) {
-    return coordinator.sign(signedText(host, configuration));
+    return coordinatorAuthority().sign(signedText(host, configuration));
   }
 
   /** True if {@link #signConfiguration} made the signature for this host and these bytes. */
   public boolean signedConfiguration(HostName host, byte[] configuration, byte[] signature) {
-    return coordinator.signed(signedText(host, configuration), signature);
+    byte[] text = signedText(host, configuration);
+    return sets.inUse().all().anyMatch(set -> set.coordinator().signed(text, signature));
   }
 
   /**
@@ -265,13 +301,13 @@ public final class Authorities {
     return directory.resolve("clusters");
   }
 
-  private Authority authority(String file, String name) {
-    return AuthorityFile.openOrCreate(directory.resolve(file + ".pem"), name, clock.instant());
+  private Authority coordinatorAuthority() {
+    return sets.inUse().older().coordinator();
   }
 
   private boolean fits(X509Certificate certificate, List<String> names) {
     Instant now = clock.instant();
-    return coordinator.signed(certificate)
+    return coordinatorAuthority().signed(certificate)
         && new HashSet<>(Certificates.names(certificate))
             .equals(new HashSet<>(Certificates.canonicalNames(names)))
         && !now.isBefore(certificate.getNotBefore().toInstant())

@@ -2,16 +2,21 @@ package io.quorate.coordinator.service;
 
 import io.quorate.common.error.Code;
 import io.quorate.common.error.Problem;
+import io.quorate.common.error.QuorateException;
 import io.quorate.common.pki.CertificateRequest;
 import io.quorate.common.pki.Certificates;
 import io.quorate.common.pki.Pem;
+import io.quorate.common.pki.Pin;
 import io.quorate.coordinator.apiv1.OperatorView;
 import io.quorate.coordinator.pki.Authorities;
 import io.quorate.coordinator.pki.Caller;
 import io.quorate.coordinator.pki.ClientIdentity;
 import io.quorate.coordinator.pki.Role;
+import io.quorate.coordinator.pki.TrustedSets;
 import io.quorate.coordinator.store.Operators;
+import io.quorate.coordinator.store.RecordLimit;
 import io.quorate.coordinator.store.Store;
+import java.security.PublicKey;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
@@ -26,12 +31,12 @@ import java.util.function.Supplier;
  */
 public class OperatorService {
   private static final Duration DEFAULT_TTL = Duration.ofDays(365);
-  private static final String COORDINATOR = "coordinator";
 
   private final Store store;
   private final Authorities authorities;
   private final Supplier<String> address;
   private final InstantSource clock;
+  private final RecordLimit renewals;
 
   public OperatorService(
       Store store, Authorities authorities, Supplier<String> address, InstantSource clock) {
@@ -39,6 +44,7 @@ public class OperatorService {
     this.authorities = authorities;
     this.address = address;
     this.clock = clock;
+    this.renewals = new RecordLimit(clock);
   }
 
   /**
@@ -61,12 +67,14 @@ public class OperatorService {
                     .operators()
                     .find(holder.serial())
                     .filter(operator -> operator.revoked().isEmpty())
+                    .filter(
+                        operator -> operator.digest().equals(Optional.of(digest(chain.getFirst()))))
                     .isPresent())
         .map(holder -> new Caller(holder.name(), holder.role()));
   }
 
   public List<OperatorView> all() {
-    return store.operators().list().stream().map(OperatorService::view).toList();
+    return store.operators().list().stream().map(this::view).toList();
   }
 
   public OperatorView.Credential add(
@@ -74,21 +82,48 @@ public class OperatorService {
     X509Certificate certificate =
         authorities.operator(
             name, role, CertificateRequest.verifiedKeyFromPem(csrPem), ttl.orElse(DEFAULT_TTL));
-    Operators.Operator operator =
-        remember(store, certificate, name, role, by.name(), clock.instant());
+    remember(store, certificate, name, role, by.name(), clock.instant());
+    return credential(certificate);
+  }
+
+  /**
+   * Returns the present authorities, and a certificate from them for the caller. The certificate
+   * has the same key, role and end as the one that the caller has shown. So operators cannot
+   * prolong their own access.
+   */
+  public synchronized OperatorView.Credential renewOwn(X509Certificate shown, Caller caller) {
+    if (TrustedSets.in(shown).equals(authorities.sets().trusted())) {
+      return credential(shown);
+    }
+    if (renewals.next(caller.name(), "").isEmpty()) {
+      throw Problem.of(
+              Code.Q1316,
+              "%s has asked for more than %d new certificates within an hour"
+                  .formatted(caller.name(), RecordLimit.MOST))
+          .withState("nothing was changed")
+          .withRemedy("copy the files that were already renewed, or try again in an hour")
+          .asException();
+    }
+    Instant end = shown.getNotAfter().toInstant();
+    return credential(
+        renew(shown, caller, shown.getPublicKey(), end, caller.name())
+            .orElseThrow(OperatorService::revokedMeanwhile));
+  }
+
+  private OperatorView.Credential credential(X509Certificate certificate) {
     return new OperatorView.Credential(
-        view(operator),
+        view(store.operators().find(Certificates.serial(certificate)).orElseThrow()),
         Pem.encode(certificate),
         Pem.encode(authorities.coordinatorAuthorities()),
         address.get());
   }
 
   /**
-   * Creates a new certificate for the same operator and the same key, and records it before anybody
-   * can use it. Returns empty if the operator was revoked.
+   * Creates a new certificate for the holder of an old one, and records it before anybody can use
+   * it. Returns empty if the old certificate was revoked.
    */
   public synchronized Optional<X509Certificate> renew(
-      X509Certificate old, String name, Role role, Duration validity) {
+      X509Certificate old, Caller holder, PublicKey key, Instant end, String by) {
     if (store
         .operators()
         .find(Certificates.serial(old))
@@ -96,11 +131,11 @@ public class OperatorService {
         .isPresent()) {
       return Optional.empty();
     }
-    X509Certificate fresh = authorities.operator(name, role, old.getPublicKey(), validity);
     Instant now = clock.instant();
+    X509Certificate fresh = authorities.operator(holder.name(), holder.role(), key, end);
     String until = "until " + fresh.getNotAfter().toInstant();
-    store.audit().append(now, COORDINATOR, "operator renew", name, "done", until);
-    remember(store, fresh, name, role, COORDINATOR, now);
+    store.audit().append(now, by, "operator renew", holder.name(), "done", until);
+    remember(store, fresh, holder.name(), holder.role(), by, now);
     return Optional.of(fresh);
   }
 
@@ -114,7 +149,8 @@ public class OperatorService {
             at,
             by,
             certificate.getNotAfter().toInstant(),
-            Optional.empty());
+            Optional.empty(),
+            Optional.of(digest(certificate)));
     store.operators().save(operator);
     return operator;
   }
@@ -133,10 +169,7 @@ public class OperatorService {
     List<Operators.Operator> ofCaller = named(by.name());
     if (!ofCaller.isEmpty() && ofCaller.stream().allMatch(o -> o.revoked().isPresent())) {
       // Otherwise two administrators who revoke each other at the same moment would both succeed.
-      throw Problem.of(Code.Q1302, "your own certificate was revoked a moment ago")
-          .withState("nothing was changed")
-          .withRemedy("ask another admin")
-          .asException();
+      throw revokedMeanwhile();
     }
     List<Operators.Operator> found = named(name);
     if (found.isEmpty()) {
@@ -149,14 +182,25 @@ public class OperatorService {
     found.stream()
         .filter(o -> o.revoked().isEmpty())
         .forEach(o -> store.operators().save(o.revokedAt(now)));
-    return named(name).stream().map(OperatorService::view).toList();
+    return named(name).stream().map(this::view).toList();
+  }
+
+  private static QuorateException revokedMeanwhile() {
+    return Problem.of(Code.Q1302, "your own certificate was revoked a moment ago")
+        .withState("nothing was changed")
+        .withRemedy("ask another admin")
+        .asException();
+  }
+
+  private static String digest(X509Certificate certificate) {
+    return Pin.of(certificate).text();
   }
 
   private List<Operators.Operator> named(String name) {
     return store.operators().list().stream().filter(o -> o.name().equals(name)).toList();
   }
 
-  private static OperatorView view(Operators.Operator operator) {
+  private OperatorView view(Operators.Operator operator) {
     return new OperatorView(
         operator.name(),
         operator.role(),
@@ -164,6 +208,7 @@ public class OperatorService {
         operator.added(),
         operator.by(),
         operator.notAfter(),
-        operator.revoked());
+        operator.revoked(),
+        !authorities.sets().trusted().contains(TrustedSets.inSerial(operator.serial()).signer()));
   }
 }

@@ -17,4 +17,5 @@ public record Services(
     SnapshotService snapshots,
     ActivityService activity,
     OperatorService operators,
+    CoordinatorService coordinator,
     Audit audit) {}

@@ -10,6 +10,7 @@ import io.quorate.coordinator.edge.Allowance;
 import io.quorate.coordinator.edge.PeerCertificates;
 import io.quorate.coordinator.pki.Authorities;
 import io.quorate.coordinator.pki.ClientIdentity;
+import io.quorate.coordinator.pki.TrustedSets;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
 import io.vertx.core.WorkerExecutor;
@@ -248,6 +249,10 @@ final class AgentCalls implements Handler<HttpServerRequest>, AutoCloseable {
     Optional<ClientIdentity> holder = authorities.holder(certificate);
     if (holder.isPresent() && holder.get() instanceof ClientIdentity.Agent agent) {
       return agent;
+    }
+    if (!authorities.sets().trusted().contains(TrustedSets.in(certificate).signer())) {
+      throw SessionCertificate.AUTHORITY_REMOVED
+          .asException(); // the connection is older than the removal
     }
     throw Problem.of(Code.Q1207, "this certificate is not an agent's").asException();
   }

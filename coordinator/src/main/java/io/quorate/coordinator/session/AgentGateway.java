@@ -135,6 +135,10 @@ public final class AgentGateway implements Agents, AutoCloseable {
     }
   }
 
+  public boolean isConnected(HostName host) {
+    return streams.isConnected(host);
+  }
+
   /** The members that Quorate does not manage. */
   public ForeignEtcds foreignEtcds() {
     return tunnels;

@@ -5,8 +5,10 @@ import io.quorate.common.error.Problem;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.model.HostName;
 import io.quorate.common.pki.CertificateRequest;
+import io.quorate.common.pki.Certificates;
 import io.quorate.coordinator.pki.Authorities;
 import io.quorate.coordinator.pki.ClientIdentity;
+import io.quorate.coordinator.pki.TrustedSets;
 import io.quorate.coordinator.store.ActivityLog;
 import io.quorate.coordinator.store.Hosts;
 import io.quorate.coordinator.store.RecordLimit;
@@ -38,7 +40,9 @@ import java.util.function.BiConsumer;
  *       revoked, its stream is closed, and an alarm is raised.
  *   <li>A certificate with an unknown serial number is accepted, with a warning. Usually it was
  *       issued after the backup from which the store was restored. Without this rule, a restore
- *       would lock out every agent that has renewed its certificate since the backup.
+ *       would lock out every agent that has renewed its certificate since the backup. But it is
+ *       refused if its authority is being replaced, because the key of this authority may be
+ *       stolen.
  *   <li>An agent can renew only its own certificate. The answer may be lost, so a second request
  *       with the same key gets the same serial number. The number of new keys is limited for each
  *       host (Q1214).
@@ -125,6 +129,14 @@ public final class AgentIdentities {
         return Optional.empty();
       }
       if (!serials.leftBehind().contains(agent.serial()) && madeSinceJoining(host, certificate)) {
+        if (TrustedSets.in(certificate).signer() != authorities.sets().trusted().signer()) {
+          return Optional.of(
+              Problem.of(
+                      Code.Q1217,
+                      "this certificate of %s is not on record, and its authority is being replaced"
+                          .formatted(host.name()))
+                  .withRemedy("quorate explain Q1217"));
+        }
         notes.event(
             ActivityLog.Severity.WARNING,
             Optional.empty(),
@@ -178,8 +190,8 @@ public final class AgentIdentities {
   synchronized X509Certificate renew(HostName name, CertificateRequest request) {
     PublicKey key = request.verifiedKey();
     Hosts.Host host = find(name);
-    String serial = authorities.serialOf(name, key);
     X509Certificate certificate = authorities.agent(name, key);
+    String serial = Certificates.serial(certificate);
     Hosts.Serials serials = host.serials();
     if (!serial.equals(serials.current()) && !serials.next().equals(Optional.of(serial))) {
       String detail =

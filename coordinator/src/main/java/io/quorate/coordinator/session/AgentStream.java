@@ -103,6 +103,7 @@ final class AgentStream {
   private long heard;
   private long pinged;
   private long nonce;
+  private boolean asksForRenewal;
 
   AgentStream(
       Parties parties, Outlet outlet, Listener listener, InstantSource clock, LongSupplier nanos) {
@@ -207,7 +208,10 @@ final class AgentStream {
                       .formatted(host(), SILENCE.toSeconds()))));
     } else if (state == State.OPEN && now - pinged >= PING.toNanos()) {
       pinged = now;
-      write(ToAgent.newBuilder().setPing(Ping.newBuilder().setNonce(++nonce)).build());
+      write(
+          ToAgent.newBuilder()
+              .setPing(Ping.newBuilder().setNonce(++nonce).setRenewCertificate(asksForRenewal))
+              .build());
     }
   }
 
@@ -221,6 +225,11 @@ final class AgentStream {
       document = Optional.of(newest);
       drain();
     }
+  }
+
+  /** While this is true, each ping asks the agent to renew its certificate. */
+  void askForRenewal(boolean asks) {
+    asksForRenewal = asks;
   }
 
   void openTunnel(OpenTunnel wish) {

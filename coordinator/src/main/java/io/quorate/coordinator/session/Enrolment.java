@@ -4,6 +4,7 @@ import io.quorate.common.error.Code;
 import io.quorate.common.error.Problem;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.model.HostName;
+import io.quorate.common.pki.Certificates;
 import io.quorate.common.wire.IdentityWire.Application;
 import io.quorate.common.wire.Protocol;
 import io.quorate.coordinator.pki.Authorities;
@@ -216,7 +217,7 @@ public final class Enrolment {
         new Hosts.Host(
             host,
             Hosts.State.JOINED,
-            Hosts.Serials.first(authorities.serialOf(host, key)),
+            Hosts.Serials.first(Certificates.serial(certificate)),
             clock.instant(),
             Optional.empty());
     if (!store.hosts().join(token.sha256(), joined)) {
@@ -236,7 +237,7 @@ public final class Enrolment {
         .joinedWith(digest)
         .or(() -> asked.flatMap(store.hosts()::find))
         .filter(host -> host.state() == Hosts.State.JOINED && host.joined().isAfter(since))
-        .filter(host -> host.serials().current().equals(authorities.serialOf(host.name(), key)))
+        .filter(host -> Authorities.isSerialOf(host.serials().current(), host.name(), key))
         .map(host -> new Admitted(host.name(), authorities.agent(host.name(), key)));
   }
 

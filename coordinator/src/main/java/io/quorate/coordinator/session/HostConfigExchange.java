@@ -12,6 +12,7 @@ import io.quorate.coordinator.store.ActivityLog;
 import io.quorate.coordinator.store.HostConfigs;
 import io.quorate.coordinator.store.Store;
 import java.time.InstantSource;
+import java.util.Arrays;
 import java.util.Optional;
 
 /**
@@ -23,8 +24,8 @@ import java.util.Optional;
  *       But if the host has a newer generation than the store, it is refused (Q2001): the store is
  *       outdated, and so is everything that the coordinator would send.
  *   <li>After {@code quorate-coordinator restored} the store does not know it. Then the host shows
- *       its configuration, and the store adopts it if this coordinator has signed it for this host.
- *       Anything else is refused (Q1215) before it is parsed.
+ *       its configuration, and the store adopts it if this coordinator has signed it for this host,
+ *       or if it is exactly the stored one. Anything else is refused (Q1215) before it is parsed.
  *   <li>Until then the coordinator sends nothing to the host, so its etcd continues unchanged.
  * </ol>
  *
@@ -76,7 +77,9 @@ final class HostConfigExchange {
         hello.hasDesired() || hello.getGeneration() > 0
             ? WireMapper.verified(
                     hello.getDesired(),
-                    (bytes, signature) -> authorities.signedConfiguration(host, bytes, signature))
+                    (bytes, signature) ->
+                        authorities.signedConfiguration(host, bytes, signature)
+                            || isStored(host, hello.getEpoch(), bytes))
                 .orElseThrow(() -> refused(host).asException())
             : HostConfig.empty(epoch);
     notes.audited(
@@ -97,6 +100,12 @@ final class HostConfigExchange {
                     host.value(),
                     "carries a member of %s, which was made after the backup: it goes on as it is, without this coordinator"
                         .formatted(cluster)));
+  }
+
+  /** A host that was away may have a signature of an authority that was removed in the meantime. */
+  private boolean isStored(HostName host, long hostsEpoch, byte[] configuration) {
+    return Arrays.equals(
+        configuration, WireMapper.encode(store.hostConfigs().current(host, hostsEpoch)));
   }
 
   private Problem refused(HostName host) {

@@ -17,6 +17,7 @@ import io.quorate.common.wire.v1.Hello;
 import io.quorate.common.wire.v1.OpenTunnel;
 import io.quorate.common.wire.v1.ToAgent;
 import io.quorate.coordinator.observe.Agents;
+import io.quorate.coordinator.pki.AuthoritySets;
 import io.quorate.coordinator.store.ActivityLog;
 import io.quorate.coordinator.store.SentOperations;
 import io.quorate.coordinator.store.Store;
@@ -24,7 +25,6 @@ import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import io.vertx.grpc.server.GrpcServerResponse;
 import java.io.IOException;
-import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
@@ -67,6 +67,7 @@ final class LiveStreams {
   private final HostConfigExchange documents;
   private final CopiedKeyDetector machines = new CopiedKeyDetector();
   private final AgentIdentities identities;
+  private final AuthoritySets authorities;
   private final Map<HostName, HostSession> live = new ConcurrentHashMap<>();
   private final List<BiConsumer<HostName, OperationOutcome>> outcomes =
       new CopyOnWriteArrayList<>();
@@ -84,6 +85,7 @@ final class LiveStreams {
     this.reported = reported;
     this.notes = notes;
     this.identities = admission.identities();
+    this.authorities = admission.authorities().sets();
     this.incarnation = incarnation;
     this.clock = clock;
     this.documents =
@@ -120,7 +122,7 @@ final class LiveStreams {
   void send(HostName host, Operation operation) {
     HostSession one = live.get(host);
     if (one != null) {
-      one.context.runOnContext(v -> one.stream.send(inThisReign(operation)));
+      one.context.runOnContext(v -> one.stream.send(withThisEpoch(operation)));
     }
   }
 
@@ -149,7 +151,7 @@ final class LiveStreams {
     live.keySet().forEach(host -> disconnect(host, going));
   }
 
-  private Operation inThisReign(Operation operation) {
+  private Operation withThisEpoch(Operation operation) {
     return new Operation(
         operation.id(), incarnation.epoch(), operation.expires(), operation.task());
   }
@@ -164,6 +166,7 @@ final class LiveStreams {
     private final GrpcServerResponse<FromAgent, ToAgent> response;
     private final Context context;
     private final AgentStream stream;
+    private final SessionCertificate certificate;
     private final long helloTimer;
 
     /** A report that arrived before the hello was accepted. */
@@ -175,6 +178,7 @@ final class LiveStreams {
     HostSession(Call.Caller caller, Call<FromAgent, ToAgent> call) {
       this.caller = caller;
       this.call = call;
+      this.certificate = new SessionCertificate(caller.certificate(), authorities);
       this.response = call.request().response();
       this.context = vertx.getOrCreateContext();
       this.stream =
@@ -205,11 +209,8 @@ final class LiveStreams {
     }
 
     void tick() {
+      certificate.check(stream, clock.instant(), live.size());
       stream.tick();
-      X509Certificate certificate = caller.certificate();
-      if (clock.instant().isAfter(certificate.getNotAfter().toInstant())) {
-        stream.goodbye(Problem.of(Code.Q1206, "the agent's certificate has expired"));
-      }
     }
 
     @Override
@@ -285,7 +286,7 @@ final class LiveStreams {
                       .map(SentOperations.Sent::operation)
                       .filter(operation -> clock.instant().isBefore(operation.expires()))
                       .filter(operation -> !withheld.test(operation))
-                      .forEach(operation -> stream.send(inThisReign(operation))))
+                      .forEach(operation -> stream.send(withThisEpoch(operation))))
           .onFailure(this::failed);
       pushDocument();
     }

@@ -8,9 +8,9 @@ import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerOptions;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,6 +34,7 @@ public final class ServerCertificate implements AutoCloseable {
   private final Authorities authorities;
   private final List<String> names;
   private volatile Credentials shown;
+  private volatile List<X509Certificate> trusted;
   private volatile long timer = -1;
 
   /** Reads or creates the certificate. Blocks. */
@@ -42,11 +43,12 @@ public final class ServerCertificate implements AutoCloseable {
     this.authorities = authorities;
     this.names = List.copyOf(names);
     this.shown = authorities.coordinator(names);
+    this.trusted = authorities.clientAuthorities();
   }
 
   /** The TLS options for a new server. */
   public HttpServerOptions options() {
-    return TlsOptions.server(shown, authorities.clientAuthorities());
+    return TlsOptions.server(shown, trusted);
   }
 
   /** Renews the certificate of this server when necessary, until {@link #close}. */
@@ -54,11 +56,11 @@ public final class ServerCertificate implements AutoCloseable {
     timer = vertx.setPeriodic(LOOK.toMillis(), tick -> look(server));
   }
 
-  /** Checks the certificate once. The result is true if the server now uses a new one. */
+  /** Like {@link #update}, but does not block. */
   public Future<Boolean> look(HttpServer server) {
     return vertx
-        .executeBlocking(() -> authorities.coordinator(names))
-        .compose(fresh -> show(Objects.requireNonNull(fresh), server))
+        .executeBlocking(() -> update(server))
+        .map(Boolean.TRUE::equals)
         .onFailure(
             e -> {
               String why =
@@ -69,20 +71,27 @@ public final class ServerCertificate implements AutoCloseable {
             });
   }
 
-  private Future<Boolean> show(Credentials fresh, HttpServer server) {
-    if (fresh.certificate().equals(shown.certificate())) {
-      return Future.succeededFuture(false);
+  /**
+   * Gives the server the present certificate and authorities. Returns whether they have changed.
+   * Blocks.
+   */
+  public synchronized boolean update(HttpServer server) {
+    Credentials fresh = authorities.coordinator(names);
+    List<X509Certificate> forClients = authorities.clientAuthorities();
+    if (fresh.certificate().equals(shown.certificate()) && forClients.equals(trusted)) {
+      return false;
     }
-    return server
-        .updateSSLOptions(TlsOptions.renewed(fresh, authorities.clientAuthorities()))
-        .map(
-            updated -> {
-              shown = fresh;
-              LOG.info(
-                  "renewed the server certificate; it is good until {}",
-                  fresh.certificate().getNotAfter().toInstant());
-              return true;
-            });
+    server
+        .updateSSLOptions(TlsOptions.renewed(fresh, forClients))
+        .toCompletionStage()
+        .toCompletableFuture()
+        .join();
+    shown = fresh;
+    trusted = forClients;
+    LOG.info(
+        "the server's certificates have changed; its own is valid until {}",
+        fresh.certificate().getNotAfter().toInstant());
+    return true;
   }
 
   @Override

@@ -48,7 +48,12 @@ public final class Hosts {
 
     public Serials {
       leftBehind = List.copyOf(leftBehind);
-      if (!HEX.matcher(current).matches()) {
+      check(current);
+      next.ifPresent(Serials::check);
+    }
+
+    static void check(String serial) {
+      if (!HEX.matcher(serial).matches()) {
         throw new IllegalArgumentException("this is not the serial number of a certificate");
       }
     }

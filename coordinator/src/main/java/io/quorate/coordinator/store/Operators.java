@@ -18,6 +18,8 @@ public final class Operators {
 
   /**
    * @param serial the serial number of the certificate, in hex
+   * @param digest of the whole certificate. Whoever has the authority's key can copy a serial
+   *     number, but not this. Early versions did not store it; their certificates are refused
    */
   public record Operator(
       String serial,
@@ -26,9 +28,14 @@ public final class Operators {
       Instant added,
       String by,
       Instant notAfter,
-      Optional<Instant> revoked) {
+      Optional<Instant> revoked,
+      Optional<String> digest) {
+    public Operator {
+      Hosts.Serials.check(serial);
+    }
+
     public Operator revokedAt(Instant at) {
-      return new Operator(serial, name, role, added, by, notAfter, Optional.of(at));
+      return new Operator(serial, name, role, added, by, notAfter, Optional.of(at), digest);
     }
   }
 

@@ -1,5 +1,6 @@
 package io.quorate.coordinator.api;
 
+import io.quorate.common.pki.Pem;
 import io.quorate.coordinator.apiv1.OperatorView;
 import io.quorate.coordinator.pki.Authorities;
 import io.quorate.coordinator.pki.Caller;
@@ -55,5 +56,16 @@ final class FakeOperators extends OperatorService {
   @Override
   public synchronized List<OperatorView> revoke(String name, Caller by) {
     return told.answer("revokeOperator " + name, List.of(ViewSamples.operator(name, true)));
+  }
+
+  @Override
+  public synchronized OperatorView.Credential renewOwn(X509Certificate shown, Caller caller) {
+    return told.answer(
+        "renewOperator",
+        new OperatorView.Credential(
+            ViewSamples.operator(caller.name(), false),
+            Pem.encode(shown),
+            Pem.encode(authorities.coordinatorAuthorities()),
+            "coordinator.example:7443"));
   }
 }

@@ -72,6 +72,7 @@ public final class FakeServices {
         new Snapshots(),
         new Activity(),
         operators,
+        new FakeCoordinator(told),
         audit);
   }
 

@@ -47,6 +47,7 @@ class RolesTest {
           Map.entry(Requests.Recover.class, "{\"confirm\":\"prod\"}"),
           Map.entry(Requests.Salvage.class, "{\"host\":\"node-1\",\"data\":\"/data\"}"),
           Map.entry(Requests.Token.class, "{}"),
+          Map.entry(Requests.RemoveAuthorities.class, "{}"),
           Map.entry(Requests.FindClusters.class, "{\"hosts\":[\"node-1\"]}"),
           Map.entry(Requests.FindCertificates.class, "{\"hosts\":[\"node-1\"]}"),
           Map.entry(Requests.ReplaceCertificates.class, "{\"unit\":\"etcd.service\"}"),
@@ -135,7 +136,10 @@ class RolesTest {
 
   @Test
   void whateverChangesSomethingNeedsMoreThanAViewerAndIsAudited() {
-    Set<String> harmless = Set.of("/v1/plans", "/v1/clusters/{cluster}/members/{member}/move/way");
+    // A renewal gives nobody more rights, and the service audits it: see CoordinatorServiceTest.
+    Set<String> harmless =
+        Set.of(
+            "/v1/operators/renew", "/v1/plans", "/v1/clusters/{cluster}/members/{member}/move/way");
     for (Route route : routes) {
       if (!route.method().equals("GET") && !harmless.contains(route.path())) {
         assertTrue(route.access().audited(), route.path());

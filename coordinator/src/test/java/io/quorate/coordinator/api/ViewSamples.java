@@ -303,7 +303,8 @@ public final class ViewSamples {
         NOW.minus(Duration.ofDays(3)),
         "admin",
         NOW.plus(Duration.ofDays(362)),
-        revoked ? Optional.of(NOW) : Optional.empty());
+        revoked ? Optional.of(NOW) : Optional.empty(),
+        false);
   }
 
   public static ReleaseView release() {

@@ -4,6 +4,7 @@ import io.quorate.coordinator.api.ViewSamples;
 import io.quorate.coordinator.apiv1.CheckReport;
 import io.quorate.coordinator.apiv1.ClusterStatus;
 import io.quorate.coordinator.apiv1.RolloutView.State;
+import io.quorate.coordinator.pki.Role;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -185,6 +186,28 @@ class ScreensTest {
     line.run("operator", "revoke", "bob", "-y");
     line.with("QUORATE_CONTEXT_FILE", out + "/contexts.yaml").run("context", "list", "-o", "json");
     Golden.transcript("operator", line.transcript());
+  }
+
+  @Test
+  void coordinator() {
+    line.run("coordinator", "authorities");
+    line.run("coordinator", "rotate-authority");
+    line.run("coordinator", "rotate-authority", "-y", "--finish", "--revert");
+    line.run("coordinator", "rotate-authority", "-y", "--accept", "hosts.locked-out");
+    line.run("coordinator", "rotate-authority", "-y", "--timeout", "1s");
+    line.run("coordinator", "rotate-authority", "-y", "--revert");
+    line.run("coordinator", "rotate-authority", "-y", "--detach");
+    line.run("coordinator", "authorities", "-o", "json");
+    line.run("operator", "renew");
+    line.run(
+        "coordinator",
+        "rotate-authority",
+        "-y",
+        "--finish",
+        "--accept",
+        "hosts.locked-out,operators.locked-out");
+    line.as(Role.OPERATOR).run("coordinator", "rotate-authority", "-y");
+    Golden.transcript("coordinator", line.transcript());
   }
 
   @Test

@@ -100,7 +100,14 @@ public final class Garbage {
         .operators()
         .save(
             new Operators.Operator(
-                "1f", "ada", "admin", Samples.NOW, "ann", Samples.NOW, Optional.empty()));
+                "1f",
+                "ada",
+                "admin",
+                Samples.NOW,
+                "ann",
+                Samples.NOW,
+                Optional.empty(),
+                Optional.empty()));
     MemberConfig.Id id = new MemberConfig.Id(PROD, MemberName.of("etcd-1"));
     store.hostConfigs().issue(Map.of(HOST, Samples.member(id)), Samples.NOW);
     store

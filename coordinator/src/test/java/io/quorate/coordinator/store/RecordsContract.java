@@ -188,7 +188,8 @@ public abstract class RecordsContract extends StoreContract {
         Samples.NOW.plusNanos(order),
         "ann",
         Samples.NOW.plusSeconds(60),
-        Optional.empty());
+        Optional.empty(),
+        Optional.of("sha256:" + serial));
   }
 
   @Test

@@ -6,10 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.common.model.HostName;
+import io.quorate.common.pki.Pin;
+import io.quorate.coordinator.pki.TrustedSets;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -81,6 +84,30 @@ class RenewalTest {
         "it is connected under the new one",
         () -> wire.gateway.seen(NODE).orElseThrow().connected());
     assertNotEquals(serial, wire.store.hosts().find(NODE).orElseThrow().serials().current());
+  }
+
+  @Test
+  void anAgentFollowsTheReplacementOfTheAuthorities() throws Exception {
+    now.set(Instant.now());
+    Pin old = wire.pin();
+    wire.agent("node-1", new FakeHost());
+
+    wire.authorities.sets().start();
+    assertEquals(2, pinsAfterRenewal().size());
+
+    wire.authorities.sets().finish();
+    assertEquals(List.of(wire.pin()), pinsAfterRenewal());
+    assertNotEquals(old, wire.pin());
+  }
+
+  private List<Pin> pinsAfterRenewal() throws Exception {
+    assertTrue(wire.lookAtCertificate());
+    Wire.until(
+        "the agent uses a new certificate",
+        () ->
+            TrustedSets.inSerial(wire.store.hosts().find(NODE).orElseThrow().serials().current())
+                .equals(wire.authorities.sets().trusted()));
+    return wire.files("node-1").load().orElseThrow().authorities().stream().map(Pin::of).toList();
   }
 
   private long report() {

@@ -137,6 +137,22 @@ class RestoredDataDirectoryTest {
     assertEquals(Code.Q1202, used.problem().code(), "it may have been used after the backup");
   }
 
+  @Test
+  void aRemovedAuthorityCountsOnlyForTheStoredConfiguration() throws Exception {
+    wire.store.hostConfigs().issue(Map.of(NODE, member("etcd.example", TEN_YEARS)), Instant.now());
+    SignedHostConfig stored = signed(NODE, wire.store.hostConfigs().current(NODE, 1));
+    SignedHostConfig forged = signed(OTHER, stored.config());
+    wire.authorities.sets().start();
+    wire.authorities.sets().finish();
+    assertTrue(wire.lookAtCertificate());
+    restore();
+
+    claims("node-1", stored);
+    claims("node-6", forged);
+    Wire.until("it is learned", () -> wire.store.hostConfigs().known(NODE));
+    awaitRefused("node-6");
+  }
+
   /** An old configuration is signed as well; the file decides about certificates. */
   @Test
   void anOldConfigurationBringsNoOldNames() throws Exception {

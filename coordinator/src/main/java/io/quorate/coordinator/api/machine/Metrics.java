@@ -35,6 +35,10 @@ final class Metrics {
   static String page(Services services, String version) {
     Metrics metrics = new Metrics();
     metrics.out.gauge("quorate_build_info", "The coordinator's version.", 1, "version", version);
+    metrics.out.gauge(
+        "quorate_coordinator_authority_not_after_timestamp_seconds",
+        "When the coordinator's own certificate authorities expire.",
+        seconds(services.coordinator().notAfter()));
     metrics.hosts(services.hosts().all());
     metrics.checks(services.clusters().checkFailures());
     for (ClusterStatus cluster : services.clusters().all()) {

@@ -12,9 +12,11 @@ import io.quorate.coordinator.apiv1.Handover;
 import io.quorate.coordinator.apiv1.Requests;
 import io.quorate.coordinator.pki.Role;
 import io.quorate.coordinator.service.ClusterService;
+import io.quorate.coordinator.service.CoordinatorService;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The routes for the status of clusters, their cluster files, their deletion, and their clients'
@@ -23,13 +25,13 @@ import java.util.Optional;
 public final class ClusterRoutes {
   private ClusterRoutes() {}
 
-  public static List<Route> of(ClusterService clusters) {
+  public static List<Route> of(ClusterService clusters, CoordinatorService coordinator) {
     return List.of(
         Route.get("/v1/clusters")
             .role(Role.VIEWER)
             .summary("How all clusters are, worst first")
             .gives(ClusterStatus.All.class)
-            .answers(ask -> Answer.of(new ClusterStatus.All(clusters.all(), clusters.findings()))),
+            .answers(ask -> Answer.of(all(clusters, coordinator))),
         Route.get("/v1/clusters/{cluster}")
             .role(Role.VIEWER)
             .summary("How one cluster is, with its members")
@@ -112,5 +114,11 @@ public final class ClusterRoutes {
           .asException();
     }
     return seconds.map(Duration::ofSeconds);
+  }
+
+  private static ClusterStatus.All all(ClusterService clusters, CoordinatorService coordinator) {
+    return new ClusterStatus.All(
+        clusters.all(),
+        Stream.concat(clusters.findings().stream(), coordinator.findings().stream()).toList());
   }
 }

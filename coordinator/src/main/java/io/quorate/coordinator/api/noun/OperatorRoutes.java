@@ -32,6 +32,14 @@ public final class OperatorRoutes {
             .takes(Requests.Operator.class)
             .gives(OperatorView.Credential.class)
             .answers(ask -> add(service, ask)),
+        // The service audits each new certificate. If each request were audited, a viewer could
+        // fill the audit trail.
+        Route.post("/v1/operators/renew")
+            .role(Role.VIEWER)
+            .summary(
+                "The coordinator's present authorities, and the caller's certificate from them")
+            .gives(OperatorView.Credential.class)
+            .answers(ask -> Answer.of(service.renewOwn(ask.certificate(), ask.caller()))),
         Route.post("/v1/operators/{id}/revoke")
             .role(Role.ADMIN)
             .audited("operator revoke")

@@ -7,7 +7,9 @@ import io.quorate.common.model.ClusterName;
 import io.quorate.common.model.HostName;
 import io.quorate.common.model.MemberName;
 import io.quorate.coordinator.pki.Caller;
+import java.security.cert.X509Certificate;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -19,10 +21,20 @@ import java.util.TreeMap;
  * never sees illegal ones.
  */
 public record ApiRequest(
-    Caller caller, Map<String, String> path, Map<String, String> query, Optional<Record> body) {
+    Caller caller,
+    List<X509Certificate> chain,
+    Map<String, String> path,
+    Map<String, String> query,
+    Optional<Record> body) {
   public ApiRequest {
+    chain = List.copyOf(chain);
     path = Collections.unmodifiableMap(new TreeMap<>(path));
     query = Collections.unmodifiableMap(new TreeMap<>(query));
+  }
+
+  /** The caller's certificate. Only for routes that need a role. */
+  public X509Certificate certificate() {
+    return chain.getFirst();
   }
 
   public String cluster() {

@@ -20,6 +20,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -135,18 +136,18 @@ public final class Dispatcher {
   private Answer answer(Route route, RoutingContext routing, Context context) {
     HttpServerRequest request = routing.request();
     String subject = String.join("/", routing.pathParams().values());
-    Caller caller =
-        gatekeeper.admit(route.access(), PeerCertificates.of(request.connection()), subject);
+    List<X509Certificate> chain = PeerCertificates.of(request.connection());
+    Caller caller = gatekeeper.admit(route.access(), chain, subject);
     Map<String, String> query = query(route, routing);
     Optional<Class<? extends Record>> type = route.description().request();
     if (type.isEmpty()) {
-      ApiRequest ask = new ApiRequest(caller, routing.pathParams(), query, Optional.empty());
+      ApiRequest ask = new ApiRequest(caller, chain, routing.pathParams(), query, Optional.empty());
       return gatekeeper.perform(route.access(), ask, () -> work(route, ask, request, context));
     }
     Runnable end = limits.memory(caller(request), announced(request));
     try {
       Optional<Record> body = Optional.of(body(type.get(), request, context));
-      ApiRequest ask = new ApiRequest(caller, routing.pathParams(), query, body);
+      ApiRequest ask = new ApiRequest(caller, chain, routing.pathParams(), query, body);
       return gatekeeper.perform(route.access(), ask, () -> work(route, ask, request, context));
     } finally {
       end.run();

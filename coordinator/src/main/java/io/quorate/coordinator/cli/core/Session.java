@@ -28,6 +28,7 @@ public final class Session implements AutoCloseable {
   private final GlobalOptions globals;
   private final InstantSource clock;
   private @Nullable Api api;
+  private boolean changedOnEarlierConnection;
 
   public Session(Terminal terminal, GlobalOptions globals, InstantSource clock) {
     this.terminal = terminal;
@@ -60,12 +61,27 @@ public final class Session implements AutoCloseable {
     return new ContextResolver(terminal.environment());
   }
 
+  public ServerContext context() {
+    return contexts().resolve(globals.context());
+  }
+
+  /** The next request uses a new connection, and reads the files of the context again. */
+  public void reconnect() {
+    changedOnEarlierConnection = mayHaveChanged();
+    close();
+    api = null;
+  }
+
+  private boolean mayHaveChanged() {
+    return changedOnEarlierConnection || (api != null && api.mayHaveChanged());
+  }
+
   public Api api() {
     Api existing = api;
     if (existing != null) {
       return existing;
     }
-    ServerContext context = contexts().resolve(globals.context());
+    ServerContext context = context();
     HttpsClient client = new HttpsClient(Address.parse(context.address()), tls(context));
     Api made = new Api(client, globals.requestTimeout());
     api = made;
@@ -77,7 +93,7 @@ public final class Session implements AutoCloseable {
    * sent that may have changed something.
    */
   public ErrorView standing(ErrorView error) {
-    boolean untouched = api == null || !api.mayHaveChanged();
+    boolean untouched = !mayHaveChanged();
     return error.state().isEmpty() && untouched ? error.withState("nothing was changed") : error;
   }
 

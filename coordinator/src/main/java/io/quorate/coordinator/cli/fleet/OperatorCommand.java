@@ -23,6 +23,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyPair;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Command;
@@ -36,7 +37,7 @@ import picocli.CommandLine.Parameters;
  * coordinator's certificate authority, and a context file that refers to them. The operator needs
  * nothing but this directory.
  */
-@Command(name = "operator", description = "Add, list and revoke operators")
+@Command(name = "operator", description = "Add, list, renew and revoke operators")
 public final class OperatorCommand {
   private final Session session;
 
@@ -103,6 +104,28 @@ public final class OperatorCommand {
     return show(session.api().get("/v1/operators", OperatorView.All.class));
   }
 
+  @Command(
+      name = "renew",
+      description = {
+        "Update your own files after the coordinator's authorities have changed",
+        "",
+        "Replaces the certificate and the authority file of your context. Your key, your role and the end of your access stay the same."
+      })
+  int renew() {
+    OperatorView.Credential credential = OwnCertificate.renew(session);
+    OperatorView own = credential.operator();
+    session
+        .output()
+        .one(
+            credential,
+            own.name(),
+            paper ->
+                paper.line(
+                    "%s has the coordinator's present authorities, and is %s until %s"
+                        .formatted(own.name(), own.role(), HumanFormat.time(own.notAfter()))));
+    return ExitCode.DONE.number();
+  }
+
   @Command(name = "revoke", description = "Revoke every certificate of an operator at once")
   int revoke(
       @Parameters(paramLabel = "NAME") String name,
@@ -130,11 +153,11 @@ public final class OperatorCommand {
   private static void draw(ScreenText paper, List<OperatorView> operators) {
     Table table = Table.of("OPERATOR", "ROLE", "STATE", "ENDS", "SERIAL", "ADDED", "BY");
     for (OperatorView each : operators) {
-      boolean over = each.notAfter().isBefore(paper.now());
+
       table
           .cell(each.name())
           .cell(each.role())
-          .cell(each.revoked().isPresent() ? "revoked" : over ? "expired" : "valid")
+          .cell(state(each, paper.now()))
           .cell(HumanFormat.left(Optional.of(each.notAfter()), paper.now()))
           .cell(each.serial())
           .cell(HumanFormat.time(each.added()))
@@ -142,6 +165,16 @@ public final class OperatorCommand {
           .end();
     }
     table.draw(paper);
+  }
+
+  private static String state(OperatorView certificate, Instant now) {
+    if (certificate.revoked().isPresent()) {
+      return "revoked";
+    }
+    if (certificate.authorityRemoved()) {
+      return "authority removed";
+    }
+    return certificate.notAfter().isBefore(now) ? "expired" : "valid";
   }
 
   private static void write(Path folder, OperatorView.Credential credential, String key) {

@@ -25,7 +25,9 @@ final class ConnectionFailure {
                     .formatted(address))
             .withCause(root(failure))
             .withState("nothing was sent")
-            .withRemedy("compare address and ca of the context: quorate context list");
+            .withRemedy("compare address and ca of the context: quorate context list")
+            .withRemedy(
+                "if the coordinator's authorities were replaced, ask an admin for a new operator certificate");
       }
       if (words.contains("Received fatal alert")) {
         return Problem.of(
