@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.quorate.common.error.Code;
 import io.quorate.common.error.Problem;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.model.ClusterName;
 import io.quorate.common.model.MemberConfig.Trust;
 import io.quorate.common.model.MemberConfig.TrustedAuthorities;
 import io.quorate.common.pki.Authority;
@@ -20,16 +21,21 @@ import io.quorate.coordinator.apiv1.Requests.ReplaceAuthorities.Phase;
 import io.quorate.coordinator.pki.Caller;
 import io.quorate.coordinator.pki.Role;
 import io.quorate.coordinator.plan.Intent;
+import io.quorate.coordinator.plan.Intents;
+import io.quorate.coordinator.spec.SpecFile;
 import io.quorate.coordinator.store.ActivityLog.RolloutState;
 import io.quorate.coordinator.store.Clusters.Cluster;
 import io.quorate.coordinator.store.Garbage;
 import io.quorate.coordinator.store.MemoryStore;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.io.PrintStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -91,6 +97,37 @@ class StoppedRolloutTest {
     abortedRestart();
     assertTrue(built.fleet().apply(sameFile(), ANN).changed());
     assertEquals(Intent.Mode.RUNNING, mode());
+  }
+
+  @Test
+  void thePlanForAnUnchangedFileEndsThePauseAfterARestore() {
+    Requests.Spec file = new Requests.Spec(cluster().text(), Optional.empty(), List.of());
+    assertEquals(List.of(), built.fleet().plan(file, ANN).changes());
+    new RestoredDataDirectory(
+            store, temporary, Instant.now(), new PrintStream(OutputStream.nullOutputStream()))
+        .mark(new RestoredDataDirectory.Choices(Set.of(), Set.of()));
+    assertEquals(1, built.fleet().plan(file, ANN).changes().size());
+  }
+
+  /** The coordinator was killed between its two writes. */
+  @Test
+  void aFirstRevisionWithoutARecordedRolloutCanBePaused() {
+    String file =
+        "{cluster: fresh, version: 3.5.30, members: [{name: a, host: node-9, address: 10.0.0.9}]}";
+    Instant now = Instant.now();
+    store
+        .clusters()
+        .create(
+            new Cluster(
+                ClusterName.of("fresh"),
+                file,
+                SpecFile.require(file, "fresh.yaml"),
+                Intents.declared("fresh-1", "ann", now),
+                0,
+                false,
+                now,
+                "ann"));
+    assertEquals("fresh", built.rollouts().pause("fresh", "", ANN).cluster());
   }
 
   @Test

@@ -80,6 +80,23 @@ public class RolloutService {
           .withRemedy("quorate rollout history " + cluster)
           .asException();
     }
+    if (activity().rollouts(found.name(), 1).isEmpty()) {
+      // The coordinator ended after it had stored the revision, and before it recorded the rollout.
+      long unused =
+          activity()
+              .begin(
+                  new ActivityLog.Rollout(
+                      0,
+                      found.name(),
+                      "Change " + cluster,
+                      found.applied(),
+                      found.intent().revision(),
+                      ActivityLog.RolloutState.RUNNING,
+                      context.now(),
+                      Optional.empty(),
+                      found.by(),
+                      0));
+    }
     return found;
   }
 }

@@ -104,6 +104,11 @@ class CoordinatorAuthoritiesTest {
           Proof.succeeded(rotate("--finish", "--accept", "hosts.locked-out"));
           awaitAllHosts();
           Proof.succeeded(fleet.apply(prod));
+          Await.until(
+              "the pause has ended",
+              Trial.SOON,
+              () -> fleet.quorate("status", "prod").out().contains("revision 2 (applied)"),
+              () -> fleet.quorate("status", "prod").out());
         });
   }
 

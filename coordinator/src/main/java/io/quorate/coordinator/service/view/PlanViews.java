@@ -5,6 +5,7 @@ import io.quorate.coordinator.apiv1.PlanView;
 import io.quorate.coordinator.plan.ClusterView;
 import io.quorate.coordinator.plan.Effects;
 import io.quorate.coordinator.plan.Intent;
+import io.quorate.coordinator.plan.Intents;
 import io.quorate.coordinator.plan.Preview;
 import io.quorate.coordinator.plan.Situation;
 import io.quorate.coordinator.plan.Step;
@@ -49,7 +50,19 @@ public final class PlanViews {
       }
       walked = Effects.apply(walked, step);
     }
-    List<PlanView.Change> changes = SpecChanges.between(before.map(Cluster::spec), wanted);
+    List<PlanView.Change> changes =
+        new ArrayList<>(SpecChanges.between(before.map(Cluster::spec), wanted));
+    if (before.filter(PlanViews::isPausedSinceRestore).isPresent()) {
+      // Otherwise the plan for an unchanged file would be empty, and nobody would apply it.
+      changes.add(
+          new PlanView.Change(
+              PlanView.Kind.CHANGE,
+              wanted.cluster().value(),
+              "rollouts",
+              "paused",
+              "running",
+              "ends the pause after the coordinator's restore"));
+    }
     return new PlanView(
         id,
         wanted.cluster().value(),
@@ -62,6 +75,13 @@ public final class PlanViews {
         totals(changes, preview, wanted),
         Finding.reasons(preview.end().reasons()),
         now);
+  }
+
+  private static boolean isPausedSinceRestore(Cluster cluster) {
+    Intent.Control control = cluster.intent().control();
+    return !cluster.spec().isWatched()
+        && control.mode() == Intent.Mode.PAUSED
+        && control.by().equals(Intents.RESTORED_COORDINATOR);
   }
 
   private static List<String> gates(ClusterSpec wanted) {
