@@ -68,6 +68,7 @@ public enum Code {
   Q1321("the cluster is only watched"),
   Q1322("expired certificates cannot be replaced"),
   Q1323("the replacement of the coordinator's authorities is not finished"),
+  Q1324("wrong hosts were named for quorate adopt"),
   // 14xx the command line
   Q1401("coordinator unreachable"),
   Q1402("no context: the command line does not know a coordinator"),

@@ -30,11 +30,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Asks hosts for the etcd clusters on them that Quorate does not manage. Changes nothing. */
@@ -60,7 +58,13 @@ public class AdoptionService {
     List<HostName> names = connected(request.hosts());
     List<Finding> problems = new ArrayList<>();
     List<List<EtcdOnHost>> clusters = new ArrayList<>();
-    for (EtcdOnHost process : ask(names, problems)) {
+    List<EtcdOnHost> processes = ask(names, problems);
+    List<HostName> answered =
+        names.stream()
+            .filter(host -> problems.stream().noneMatch(it -> it.subject().equals(host.value())))
+            .toList();
+    NamedHosts.refuseManaged(answered, processes, context.store().clusters().list());
+    for (EtcdOnHost process : processes) {
       if (process.memberId().isEmpty()) {
         problems.add(undescribed(process));
         continue;
@@ -73,6 +77,7 @@ public class AdoptionService {
     }
     Map<ClusterName, List<EtcdOnHost>> named =
         named(clusters, request.cluster().map(ClusterName::of));
+    NamedHosts.refuseUnrelated(named);
     return new FoundClusters(
         named.entrySet().stream()
             .map(
@@ -187,25 +192,25 @@ public class AdoptionService {
   /** Returns all etcd processes on these hosts that Quorate does not manage. */
   List<EtcdOnHost> ask(List<HostName> hosts, List<Finding> problems) {
     List<EtcdOnHost> found = new ArrayList<>();
-    try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
-      List<Callable<List<FoundEtcd>>> questions =
-          hosts.stream().map(host -> (Callable<List<FoundEtcd>>) () -> ask(host)).toList();
-      List<Future<List<FoundEtcd>>> answers = threads.invokeAll(questions);
-      for (int i = 0; i < hosts.size(); i++) {
-        HostName host = hosts.get(i);
-        try {
-          answers.get(i).get().forEach(etcd -> found.add(new EtcdOnHost(host, etcd)));
-        } catch (ExecutionException e) {
-          if (!(e.getCause() instanceof QuorateException refusal)) {
-            throw new IllegalStateException(e.getCause());
-          }
-          problems.add(Finding.of(refusal.problem(), host.value()));
+    List<CompletableFuture<List<FoundEtcd>>> answers =
+        hosts.stream().map(host -> inParallel(() -> ask(host))).toList();
+    for (int i = 0; i < hosts.size(); i++) {
+      HostName host = hosts.get(i);
+      try {
+        answers.get(i).join().forEach(etcd -> found.add(new EtcdOnHost(host, etcd)));
+      } catch (CompletionException e) {
+        if (!(e.getCause() instanceof QuorateException refusal)) {
+          throw e;
         }
+        problems.add(Finding.of(refusal.problem(), host.value()));
       }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
     }
     return found;
+  }
+
+  /** The simulator overrides this, because it has only one thread. */
+  protected <T> CompletableFuture<T> inParallel(Supplier<T> question) {
+    return CompletableFuture.supplyAsync(question, Thread::startVirtualThread);
   }
 
   private List<FoundEtcd> ask(HostName host) {

@@ -116,6 +116,9 @@ public final class Takeover {
         .map(listed -> listed.name().isEmpty() ? listed.id() : listed.name())
         .distinct()
         .forEach(name -> obstacles.add("the file does not have the member " + name));
+    if (processes.isEmpty()) {
+      return obstacles;
+    }
     Http http = description(wanted, processes).http().orElse(Http.NONE);
     Http inFile = wanted.http().orElse(Http.NONE);
     if (!http.equals(inFile)) {

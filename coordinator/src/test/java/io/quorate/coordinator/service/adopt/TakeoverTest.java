@@ -9,6 +9,7 @@ import io.quorate.common.error.Problem;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.model.FoundEtcd;
 import io.quorate.common.pki.Authority;
+import io.quorate.common.pki.CertificateTemplate;
 import io.quorate.common.pki.Certificates;
 import io.quorate.common.pki.KeyAlgorithm;
 import io.quorate.coordinator.apiv1.Changed;
@@ -204,5 +205,31 @@ class TakeoverTest {
             "a and b trust different authorities for clients",
             "a and c trust different authorities for clients"),
         obstacles(FILE));
+  }
+
+  @Test
+  void aCertificateThatIsNotAnAuthorityIsRefused() {
+    authorityOfFirst =
+        Authority.create("ca", KeyAlgorithm.ECDSA_P256, Duration.ofDays(9), NOW)
+            .issue(
+                CertificateTemplate.of(
+                    "etcd", Duration.ofDays(9), CertificateTemplate.Usage.SERVER),
+                authority.getPublicKey(),
+                NOW);
+    assertTrue(
+        obstacles(FILE).getFirst().startsWith("a trusts no authority that Quorate can read"));
+  }
+
+  @Test
+  void membersAreNamedAlsoIfNoneOfThemAnswers() {
+    assertEquals(3, obstacles(FILE).size());
+    List.of("node-1", "node-2", "node-3").forEach(hosts::disconnect);
+    ClusterSpec wanted = SpecFile.require(FILE.replace("watch", "manage"), "k8s.yaml");
+    assertEquals(
+        "a does not run, or does not answer",
+        assertThrows(QuorateException.class, () -> takeover.prepare(wanted))
+            .problem()
+            .causes()
+            .getFirst());
   }
 }
