@@ -45,7 +45,7 @@ record MemoryData(MemoryHost host, String data, String wal) implements StartConf
       host.makeDirectory(snap(), Access.closed(""));
       host.write(database(), text.getBytes(StandardCharsets.UTF_8), Access.SECRET);
       host.makeDirectory(Path.of(wal), Access.closed(""));
-      Path log = Path.of(wal).resolve("0.wal");
+      Path log = Path.of(wal).resolve("0000000000000000-0000000000000000.wal");
       if (!host.stat(log).isFile()) {
         host.write(log, new byte[] {1}, Access.SECRET);
       }

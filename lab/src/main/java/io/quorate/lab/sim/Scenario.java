@@ -57,7 +57,13 @@ enum Scenario {
   RESTORE,
   /** Recovers the cluster from a survivor after a majority of the hosts was lost. */
   RECOVER,
-  DELETE;
+  DELETE,
+  /** Watches a cluster that was set up by hand, manages it, and upgrades it by a minor version. */
+  TAKEOVER,
+  /**
+   * Like {@link #TAKEOVER} with a smaller upgrade, but then the owner wants the former units again.
+   */
+  TAKEOVER_BACK;
 
   static final ClusterName CLUSTER = ClusterName.of("sim");
   static final String OLD = "3.5.33";
@@ -125,7 +131,10 @@ enum Scenario {
       case BOOTSTRAP, SEED, RESTART, AUTHORITIES, RESTORE, RECOVER, DELETE -> first;
       case SETTING -> SpecText.of(first.text().replace("2GiB", "4GiB"));
       case DOWNGRADE -> first.withVersion(EtcdVersion.parse(OLD));
-      case UPGRADE, UPGRADE_BACK, PAUSE -> first.withVersion(EtcdVersion.parse(NEW));
+      case UPGRADE, UPGRADE_BACK, PAUSE, TAKEOVER_BACK -> first.withVersion(EtcdVersion.parse(NEW));
+      case TAKEOVER ->
+          SpecText.of(first.text() + "accept: [version.v2store]\n")
+              .withVersion(EtcdVersion.parse(NEXT_MINOR));
       case MINOR -> first.withVersion(EtcdVersion.parse(NEXT_MINOR));
       case ROLLBACK ->
           SpecText.of(first.text().replace("onFailure: pause", "onFailure: rollback"))
@@ -159,7 +168,16 @@ enum Scenario {
 
   /** True if the owner wants the first state again before the change is complete. */
   boolean changesMind() {
-    return this == MOVE_BACK || this == UPGRADE_BACK;
+    return this == MOVE_BACK || this == UPGRADE_BACK || this == TAKEOVER_BACK;
+  }
+
+  boolean isSetUpByHand() {
+    return this == TAKEOVER || this == TAKEOVER_BACK;
+  }
+
+  /** The file that the owner applies first, and again after a change of mind. */
+  String firstText(SpecText first) {
+    return first.text() + (isSetUpByHand() ? "management: watch\n" : "");
   }
 
   /** True if the scenario itself creates the cluster. */

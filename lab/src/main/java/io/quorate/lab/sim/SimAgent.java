@@ -9,6 +9,7 @@ import io.quorate.agent.operate.Uploads;
 import io.quorate.agent.release.BlobSource;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.model.EtcdVersion;
+import io.quorate.common.model.FoundEtcd;
 import io.quorate.common.model.HostConfig;
 import io.quorate.common.model.HostReport;
 import io.quorate.common.model.MemberConfig;
@@ -17,6 +18,7 @@ import io.quorate.common.model.OperationOutcome;
 import io.quorate.common.model.SnapshotContent;
 import io.quorate.common.wire.WireMapper;
 import io.quorate.coordinator.etcd.model.ModelProcess;
+import io.quorate.coordinator.spec.ClusterSpec;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -47,6 +49,7 @@ final class SimAgent {
   private final SimServices services;
   private final ManualAgent.Surroundings surroundings;
   private @Nullable ManualBoot running;
+  private Optional<SimFormerUnit> formerUnit = Optional.empty();
 
   /**
    * Changes when the agent starts or dies, so that nothing happens that a dead agent had planned.
@@ -68,7 +71,7 @@ final class SimAgent {
             host,
             LAYOUT,
             services,
-            new SimLocalEtcd(world, machine, services),
+            new SimLocalEtcd(world, machine),
             new ThreadedHostAgent.CoordinatorServices(
                 this::fetch,
                 this::upload,
@@ -76,6 +79,20 @@ final class SimAgent {
                   requireCoordinator();
                   return world.authorities().sign(wanted().orElseThrow(), requests);
                 }));
+  }
+
+  /** Starts a member on this host without Quorate. */
+  void setUpByHand(ClusterSpec cluster, ClusterSpec.Member member) {
+    formerUnit = Optional.of(new SimFormerUnit(world, machine, host, services));
+    try {
+      formerUnit.get().install(cluster, member, LAYOUT);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  Optional<SimFormerUnit> formerUnit() {
+    return formerUnit;
   }
 
   // ---- its life ----
@@ -104,10 +121,12 @@ final class SimAgent {
 
   void losePower() {
     services.losePower();
+    formerUnit.ifPresent(SimFormerUnit::losePower);
   }
 
   void boot() {
     services.boot();
+    formerUnit.ifPresent(SimFormerUnit::boot);
   }
 
   /** True if the agent waits after a boot until the coordinator decides about its members. */
@@ -239,6 +258,11 @@ final class SimAgent {
                         1,
                         EtcdVersion.parse(Scenario.OLD),
                         SnapshotContent.UNKNOWN)));
+          } else if (operation.task() instanceof Operation.FindEtcd) {
+            List<FoundEtcd> found = formerUnit.flatMap(SimFormerUnit::found).stream().toList();
+            tell(
+                new OperationOutcome(
+                    operation.id(), operation.epoch(), new OperationOutcome.FoundProcesses(found)));
           } else {
             running().orElseThrow().agent().runOperation(operation, world.time(), this::tell);
           }
@@ -326,7 +350,7 @@ final class SimAgent {
   // ---- what others see of it ----
 
   Optional<ModelProcess> process() {
-    return services.process();
+    return services.process().or(() -> formerUnit.flatMap(SimFormerUnit::process));
   }
 
   /** Returns the member configuration that the agent follows. */
@@ -347,7 +371,10 @@ final class SimAgent {
 
   /** Returns the authorities that etcd has read at its start. */
   String trustedAuthorities() {
-    return services.trustedAuthorities();
+    return formerUnit
+        .filter(it -> it.process().isPresent())
+        .map(SimFormerUnit::trustedAuthorities)
+        .orElseGet(services::trustedAuthorities);
   }
 
   HostReport report() {

@@ -2,6 +2,7 @@ package io.quorate.lab.sim;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.quorate.common.error.QuorateException;
 import io.quorate.common.model.EtcdVersion;
 import io.quorate.common.model.MemberName;
 import io.quorate.common.model.OperationOutcome;
@@ -38,6 +39,7 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -66,8 +68,7 @@ final class SimApi {
     SnapshotStorage storage = new SnapshotStorage(DIRECTORY, FILES, context.store().snapshots());
     Preflight preflight = new Preflight(context, operations);
     ClusterChanges changes = new ClusterChanges(context, preflight, storage);
-    WatchedClusters watched =
-        new WatchedClusters(context, new AdoptionService(context, operations));
+    WatchedClusters watched = new WatchedClusters(context, new OneHostAtATime(context, operations));
     this.clusters =
         new ClusterService(
             context,
@@ -170,6 +171,21 @@ final class SimApi {
         // Each call of step() lets virtual time pass.
       }
       return outcome.isDone() ? Optional.of(outcome.join()) : Optional.empty();
+    }
+  }
+
+  private static final class OneHostAtATime extends AdoptionService {
+    OneHostAtATime(ServiceContext context, HostOperations operations) {
+      super(context, operations);
+    }
+
+    @Override
+    protected <T> CompletableFuture<T> inParallel(Supplier<T> question) {
+      try {
+        return CompletableFuture.completedFuture(question.get());
+      } catch (QuorateException refusal) {
+        return CompletableFuture.failedFuture(refusal);
+      }
     }
   }
 }

@@ -6,7 +6,10 @@ import io.quorate.agent.etcd.TestSigner;
 import io.quorate.common.model.MemberConfig;
 import io.quorate.common.model.MemberConfig.Trust;
 import io.quorate.common.model.MemberConfig.TrustedAuthorities;
+import io.quorate.common.model.MemberName;
+import io.quorate.common.pki.CertificateRequest;
 import java.io.IOException;
+import java.security.KeyPair;
 import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.Map;
@@ -24,7 +27,7 @@ final class SimAuthorities {
 
   /** Signs as the coordinator does. */
   Signed sign(MemberConfig member, Requests requests) throws IOException {
-    TrustedAuthorities trusted = member.authorities();
+    TrustedAuthorities trusted = member.authoritiesInOwnUnit();
     Signed peer = sign(trusted.peers().signer(), member, requests);
     Signed client = sign(trusted.clients().signer(), member, requests);
     authorityByCertificate.put(peer.peer(), peer.peerAuthorities());
@@ -47,7 +50,23 @@ final class SimAuthorities {
   }
 
   private Signed sign(int number, MemberConfig member, Requests requests) throws IOException {
-    return signers.computeIfAbsent(number, it -> new TestSigner(clock)).sign(member.id(), requests);
+    return signer(number).sign(member.id(), requests);
+  }
+
+  private TestSigner signer(int number) {
+    return signers.computeIfAbsent(number, it -> new TestSigner(clock));
+  }
+
+  /** The authority from before Quorate has the number 0. */
+  Signed signBeforeQuorate(MemberName member, KeyPair keys) throws IOException {
+    String request = CertificateRequest.makePem(keys);
+    Signed signed =
+        signer(0)
+            .sign(
+                new MemberConfig.Id(Scenario.CLUSTER, member),
+                new Requests(request, request, request));
+    authorityByCertificate.put(signed.peer(), signed.peerAuthorities());
+    return signed;
   }
 
   /** True if an authority was replaced, so that members could reject each other. */

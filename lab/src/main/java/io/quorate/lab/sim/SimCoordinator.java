@@ -62,12 +62,7 @@ final class SimCoordinator {
     EtcdCredentials accesses = cluster -> Optional.empty();
     ClusterObserver observer =
         new ClusterObserver(
-            store,
-            agents,
-            etcd,
-            accesses,
-            (host, member) -> new ForeignEtcds.Route("unix:/none", false, Optional.empty()),
-            clock);
+            store, agents, etcd, accesses, (host, member) -> tunnel(world.host(host)), clock);
     StepExecutor executor =
         new StepExecutor(
             store,
@@ -89,6 +84,17 @@ final class SimCoordinator {
                 clock,
                 bytes -> Long.toString(world.nextNumber())),
             epoch);
+  }
+
+  /** The coordinator reaches a member in its former unit only through the agent on its host. */
+  private ForeignEtcds.Route tunnel(SimHost host) {
+    boolean isConnected =
+        host.agentUp() && world.etcd().network().connects(host.address(), World.COORDINATOR);
+    return host.agent()
+        .formerUnit()
+        .filter(unit -> isConnected && unit.process().isPresent())
+        .map(unit -> new ForeignEtcds.Route(unit.clientUrl(), true, unit.found()))
+        .orElse(new ForeignEtcds.Route("https://0.0.0.0:1", isConnected, Optional.empty()));
   }
 
   private void arrived(OperationOutcome outcome) {

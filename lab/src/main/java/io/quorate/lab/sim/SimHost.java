@@ -157,6 +157,7 @@ final class SimHost {
   void settle() {
     boot();
     slow = false;
+    agent.formerUnit().ifPresent(SimFormerUnit::startIfFailed);
     if (up && !agentUp) {
       startAgent(lives);
     }

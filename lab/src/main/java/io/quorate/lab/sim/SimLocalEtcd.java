@@ -1,6 +1,7 @@
 package io.quorate.lab.sim;
 
 import io.quorate.agent.etcd.LocalEtcd;
+import io.quorate.agent.session.Identity;
 import io.quorate.common.error.Code;
 import io.quorate.common.error.Problem;
 import io.quorate.common.model.MemberConfig;
@@ -19,16 +20,14 @@ final class SimLocalEtcd implements LocalEtcd {
 
   private final World world;
   private final SimHost machine;
-  private final SimServices services;
 
-  SimLocalEtcd(World world, SimHost machine, SimServices services) {
+  SimLocalEtcd(World world, SimHost machine) {
     this.world = world;
     this.machine = machine;
-    this.services = services;
   }
 
   private Optional<ModelProcess> serving() {
-    return services.process().filter(ModelProcess::serving);
+    return machine.agent().process().filter(ModelProcess::serving);
   }
 
   @Override
@@ -62,7 +61,7 @@ final class SimLocalEtcd implements LocalEtcd {
 
   @Override
   public Optional<Problem> stopWouldCostQuorum(MemberConfig member, long uptimeSeconds) {
-    Optional<ModelProcess> process = services.process();
+    Optional<ModelProcess> process = machine.agent().process();
     if (process.isEmpty() || !world.plant().agentsCheckQuorum()) {
       return Optional.empty();
     }
@@ -80,7 +79,7 @@ final class SimLocalEtcd implements LocalEtcd {
 
   @Override
   public boolean lockStop(MemberConfig member, long uptimeSeconds) {
-    if (!services.process().map(world::lockStop).orElse(true)) {
+    if (!machine.agent().process().map(world::lockStop).orElse(true)) {
       throw Problem.of(Code.Q2028, "another member is being stopped").asException();
     }
     Optional<Problem> problem = stopWouldCostQuorum(member, uptimeSeconds);

@@ -28,6 +28,8 @@ final class SimPrograms {
   void install() {
     MemoryHost unused =
         host.withProgram("etcd", this::version)
+            .withProgram("exe", this::version)
+            .withProgram("head", this::head)
             .withProgram("etcdctl", command -> new CommandResult(1, "", "not simulated", false))
             .withProgram("etcdutl", this::restore);
     // The agent tests data with an etcd that no other member can reach. This etcd is its own
@@ -41,6 +43,15 @@ final class SimPrograms {
         host,
         new Command(
             List.of(command.arguments().getFirst(), last), Map.of(), Duration.ofSeconds(1)));
+  }
+
+  private CommandResult head(Command command) {
+    try {
+      return new CommandResult(
+          0, host.text(Path.of(command.arguments().getLast())).orElseThrow(), "", false);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   private static Map<String, String> options(Command command) {

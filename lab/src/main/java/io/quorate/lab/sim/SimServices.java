@@ -3,6 +3,7 @@ package io.quorate.lab.sim;
 import io.quorate.agent.host.HostProcesses.ProcessFacts;
 import io.quorate.agent.host.MemoryHost;
 import io.quorate.agent.host.Sha256;
+import io.quorate.agent.service.FormerUnits;
 import io.quorate.agent.service.ServiceDefinition;
 import io.quorate.agent.service.ServiceManager;
 import io.quorate.common.model.ClusterName;
@@ -195,6 +196,11 @@ final class SimServices implements ServiceManager {
   @Override
   public List<String> lastLines(ClusterName cluster, int lines) {
     return lastWords.isEmpty() ? List.of() : List.of(lastWords);
+  }
+
+  @Override
+  public FormerUnits formerUnits() {
+    return machine.agent().formerUnit().orElseThrow();
   }
 
   @Override

@@ -97,7 +97,13 @@ final class Simulation {
     if (scenario == Scenario.SEED) {
       seed(first);
     } else {
-      owner.applies(first.text());
+      if (scenario.isSetUpByHand()) {
+        first
+            .spec()
+            .members()
+            .forEach(it -> world.host(it.host()).agent().setUpByHand(first.spec(), it));
+      }
+      owner.applies(scenario.firstText(first));
     }
     write();
     check();
@@ -118,6 +124,7 @@ final class Simulation {
     run(until, () -> false);
     faults.end();
     calmSince = world.time().instant();
+    doneSince = Optional.empty();
     wake();
     world.say("faults are over");
     if (!runUntilDone(CONVERGENCE)) {
@@ -126,6 +133,7 @@ final class Simulation {
       nothingRuns();
     } else {
       compare((scenario.endsInFirstState() ? first : then).spec());
+      compareUnits();
     }
     world.checks().atTheEnd();
   }
@@ -148,12 +156,21 @@ final class Simulation {
       return wanted;
     }
     String snapshot = scenario == Scenario.RESTORE ? snapshot(disaster) : "";
+    // Quorate takes over only if all members answer. So if this always happened during the faults,
+    // the members would often move only after them.
+    if (scenario.isSetUpByHand() && world.random().nextBoolean()) {
+      owner.applies(first.text());
+    }
+
     world.setWeather(weather);
     if (scenario.losesAHost()) {
       loseTheLast(first);
     }
     faults.begin();
     world.time().pass(Duration.ofMillis(world.random().nextInt(5000)));
+    if (scenario.isSetUpByHand()) {
+      owner.applies(first.text());
+    }
     change(then, disaster, snapshot);
     later(first, disaster, snapshot);
     return Optional.of(then);
@@ -191,7 +208,7 @@ final class Simulation {
   private void later(SpecText first, RecoveryScenarios disaster, String snapshot) {
     Duration soon = Duration.ofMillis(world.random().nextInt(30_000));
     if (scenario.changesMind()) {
-      owner.plans(soon, () -> owner.applies(first.text()));
+      owner.plans(soon, () -> owner.applies(scenario.firstText(first)));
     }
     if (scenario == Scenario.AUTHORITIES) {
       Phase next = world.random().nextInt(3) == 0 ? Phase.REVERT : Phase.FINISH;
@@ -309,6 +326,17 @@ final class Simulation {
                       what,
                       latest().map(l -> l.decision().toString()).orElse("no decision"),
                       owner.resumed()));
+    }
+  }
+
+  private void compareUnits() {
+    for (SimHost host : world.hosts().values()) {
+      if (host.agent()
+          .formerUnit()
+          .filter(unit -> unit.process().isPresent() != scenario.endsInFirstState())
+          .isPresent()) {
+        world.checks().found("done, but the wrong unit runs on " + host.name());
+      }
     }
   }
 

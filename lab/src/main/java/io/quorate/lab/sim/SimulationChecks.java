@@ -28,6 +28,8 @@ import java.util.Optional;
  *   <li>When a new cluster replaces an old one, the rules of {@link ClusterReplacementChecks}
  *       apply.
  *   <li>While certificate authorities are replaced, all members accept each other.
+ *   <li>A member that was set up by hand is not stopped because Quorate begins to watch or to
+ *       manage it. Its two units never run together, and exactly one starts at boot.
  *   <li>The coordinator does not throw unexpected exceptions.
  * </ol>
  *
@@ -100,6 +102,20 @@ final class SimulationChecks {
     stoppedByUs.put(process.memberId(), process);
   }
 
+  /** Revision 1 watches the cluster, and revision 2 manages it. */
+  void beforeStopOfFormerUnit(SimHost host) {
+    if (world
+        .store()
+        .clusters()
+        .find(Scenario.CLUSTER)
+        .filter(it -> it.intent().revision() > 2)
+        .isEmpty()) {
+      violated(
+          "the former unit on %s is stopped, although nobody asked for a change"
+              .formatted(host.name()));
+    }
+  }
+
   void beforeStart(SimHost host, SimStart start) {
     succession.beforeStart(host, start).ifPresent(this::violated);
   }
@@ -139,6 +155,9 @@ final class SimulationChecks {
       violated("two clusters serve: %s".formatted(serving));
     }
     succession.always().ifPresent(this::violated);
+    for (SimHost host : world.hosts().values()) {
+      host.agent().formerUnit().flatMap(SimFormerUnit::violation).ifPresent(this::violated);
+    }
     if (world.authorities().areSeveral()) {
       membersAcceptEachOther();
     }

@@ -72,6 +72,11 @@ class TakeoverSoakTest {
   private void noWriteIsLostWhateverDies() throws IOException {
     Path watched = directory.resolve("watched.yaml");
     fleet.quorate("adopt", "h1", "h2", "h3", "--cluster=k8s", "--out=" + watched).orThrow();
+    Await.until(
+        "the status shows the ids",
+        Await.PATIENCE,
+        () -> !ids().contains(""),
+        () -> fleet.quorate("status", "k8s").out());
     List<String> ids = ids();
     try (WritingProcess writing = cluster.startWriting(fleet.lab(), directory)) {
       takeOver(watched);
