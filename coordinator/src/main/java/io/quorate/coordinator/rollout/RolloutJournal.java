@@ -17,6 +17,7 @@ import io.quorate.coordinator.store.Store;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -36,6 +37,7 @@ final class RolloutJournal {
 
   private final Store store;
   private final InstantSource clock;
+  private final Instant created;
   private Optional<Problem> lastReason = Optional.empty();
   private Optional<Step> currentStep = Optional.empty();
   private Optional<ClusterWorker.Latest> latest = Optional.empty();
@@ -43,6 +45,7 @@ final class RolloutJournal {
   RolloutJournal(Store store, InstantSource clock) {
     this.store = store;
     this.clock = clock;
+    this.created = clock.instant();
   }
 
   Optional<Rollout> openRollout(Cluster cluster) {
@@ -191,7 +194,9 @@ final class RolloutJournal {
 
   /**
    * Returns a failure if the rollout has waited longer than its progress deadline. The time counts
-   * from the begin of the newest step or from the operator's last decision, whichever is later.
+   * from the begin of the newest step or from the operator's last decision, whichever is later. The
+   * time before this coordinator started does not count: nobody could make progress, or another
+   * clock measured it.
    */
   Optional<Problem> missedDeadline(Cluster cluster, Optional<Rollout> rollout, Decision.Wait wait) {
     Optional<Problem> reason = wait.holds().stream().findFirst();
@@ -206,7 +211,7 @@ final class RolloutJournal {
     Instant lastDecision = cluster.intent().control().since();
     Duration timeWithoutProgress =
         Duration.between(
-            lastDecision.isAfter(lastProgress) ? lastDecision : lastProgress, clock.instant());
+            Collections.max(List.of(lastDecision, lastProgress, created)), clock.instant());
     return timeWithoutProgress.compareTo(cluster.spec().rollout().progressDeadline()) <= 0
         ? Optional.empty()
         : Optional.of(

@@ -21,9 +21,12 @@ import io.quorate.coordinator.store.ActivityLog.StepState;
 import io.quorate.coordinator.store.Clusters.Cluster;
 import io.quorate.coordinator.store.MemoryStore;
 import io.quorate.coordinator.store.Samples;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -42,6 +45,19 @@ class RolloutJournalTest {
   void look() {
     looked = Samples.cluster("3.5.16", Intents.declared("lineage", "ann", Samples.NOW));
     store.clusters().create(looked);
+  }
+
+  @Test
+  void aNewCoordinatorGivesARolloutItsWholeDeadline() {
+    store.activity().begin(rollout("upgrade"));
+    AtomicReference<Instant> now = new AtomicReference<>(Samples.NOW.plus(Duration.ofHours(1)));
+    RolloutJournal successor = new RolloutJournal(store, now::get);
+    Decision.Wait wait =
+        new Decision.Wait(Optional.empty(), List.of(Problem.of(Code.Q3003, "h1 is not connected")));
+    assertEquals(
+        Optional.empty(), successor.missedDeadline(looked, successor.openRollout(looked), wait));
+    now.set(Samples.NOW.plus(Duration.ofHours(2)));
+    assertTrue(successor.missedDeadline(looked, successor.openRollout(looked), wait).isPresent());
   }
 
   @Test
