@@ -134,7 +134,7 @@ install_units() {
   cp "$from"/sysusers.d/* "$root/usr/lib/sysusers.d/"
   cp "$from"/tmpfiles.d/* "$root/usr/lib/tmpfiles.d/"
   mkdir -p "$root/etc/quorate"
-  cp "$from"/coordinator.yaml "$root/etc/quorate/"
+  [ -e "$root/etc/quorate/coordinator.yaml" ] || cp "$from"/coordinator.yaml "$root/etc/quorate/"
   for program in quorate quorate-agent quorate-coordinator; do
     ln -sfn "/opt/quorate/bin/$program" "$root/usr/bin/$program"
   done

@@ -3,3 +3,7 @@
 
 # Names and addresses of this machine, as hosts and operators connect to it. Hosts use the first one.
 #names: [coordinator.example, 192.0.2.10]
+
+# For several coordinators; see docs/several-coordinators.md.
+#store: etcd
+#advertise: coordinator.example:7443

@@ -9,6 +9,7 @@ import io.quorate.coordinator.api.ApiRouter;
 import io.quorate.coordinator.backup.Backups;
 import io.quorate.coordinator.backup.DirectSnapshotFetcher;
 import io.quorate.coordinator.catalogue.BlobStore;
+import io.quorate.coordinator.catalogue.LocalFiles;
 import io.quorate.coordinator.catalogue.ReleaseImporter;
 import io.quorate.coordinator.catalogue.SnapshotStorage;
 import io.quorate.coordinator.edge.Connections;
@@ -16,6 +17,10 @@ import io.quorate.coordinator.etcd.EtcdAdmin;
 import io.quorate.coordinator.etcd.live.Deadlines;
 import io.quorate.coordinator.etcd.live.LiveDatabases;
 import io.quorate.coordinator.etcd.live.LiveEtcd;
+import io.quorate.coordinator.group.ActiveDuties;
+import io.quorate.coordinator.group.ActiveRole;
+import io.quorate.coordinator.group.FileCopies;
+import io.quorate.coordinator.group.Redirection;
 import io.quorate.coordinator.observe.ClusterObserver;
 import io.quorate.coordinator.pki.Authorities;
 import io.quorate.coordinator.rollout.ClusterWorker;
@@ -28,6 +33,7 @@ import io.quorate.coordinator.service.ClientCertificates;
 import io.quorate.coordinator.service.ClusterHandover;
 import io.quorate.coordinator.service.ClusterService;
 import io.quorate.coordinator.service.CoordinatorService;
+import io.quorate.coordinator.service.GroupService;
 import io.quorate.coordinator.service.HostService;
 import io.quorate.coordinator.service.JoinTokens;
 import io.quorate.coordinator.service.MemberService;
@@ -50,29 +56,32 @@ import io.quorate.coordinator.session.AgentGateway;
 import io.quorate.coordinator.session.AgentIdentities;
 import io.quorate.coordinator.session.ServerCertificate;
 import io.quorate.coordinator.session.UploadArea;
+import io.quorate.coordinator.state.CoordinatorDirectory;
+import io.quorate.coordinator.store.Hosts;
 import io.quorate.coordinator.store.Store;
-import io.quorate.coordinator.store.sqlite.SqliteStore;
+import io.quorate.coordinator.store.etcd.EtcdDocuments;
+import io.quorate.coordinator.store.etcd.Term;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServer;
 import io.vertx.ext.web.Router;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Creates the parts of the coordinator, connects them, and closes them in the reverse order.
  *
- * <p>All state is in the data directory and the snapshot directory. A restart finds it there and
- * continues with it.
+ * <p>All state is in the store, the data directory and the snapshot directory. A restart finds it
+ * there and continues with it.
  */
 final class Coordinator implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Coordinator.class);
@@ -86,15 +95,27 @@ final class Coordinator implements AutoCloseable {
    */
   private static final Duration IDLE = HostOperations.LONGEST.plusMinutes(5);
 
+  /** For this time after a failover, no host counts as lost. */
+  private static final Duration GRACE = Duration.ofMinutes(5);
+
   private final Deque<AutoCloseable> parts = new ArrayDeque<>();
   private String address = "";
+  private Supplier<List<Boolean>> hostsConnected = List::of;
 
   private Coordinator() {}
 
+  /** Starts the only coordinator, with SQLite. */
   static Coordinator start(CoordinatorSetup setup) {
+    return start(setup, Optional.empty());
+  }
+
+  /**
+   * @param role present if this is the active one of several coordinators
+   */
+  static Coordinator start(CoordinatorSetup setup, Optional<ActiveRole> role) {
     Coordinator coordinator = new Coordinator();
     try {
-      coordinator.assemble(setup);
+      coordinator.assemble(setup, role);
       return coordinator;
     } catch (RuntimeException | IOException e) {
       coordinator.close();
@@ -110,42 +131,58 @@ final class Coordinator implements AutoCloseable {
     return address;
   }
 
-  /**
-   * Vert.x throws if a member of a cluster answers a request after its deadline. The request has
-   * failed already, so the late answer is not an error.
-   */
-  private static void logUnhandled(Throwable failure) {
-    boolean isLateAnswer =
-        failure instanceof IllegalStateException
-            && Stream.of(failure.getStackTrace())
-                .limit(3)
-                .anyMatch(frame -> frame.getClassName().endsWith(".HttpClientRequestImpl"));
-    if (isLateAnswer) {
-      LOG.debug("an answer came after its deadline", failure);
-    } else {
-      LOG.error("unexpected error; please report it", failure);
-    }
+  /** For each host that has joined, whether its agent is connected. */
+  List<Boolean> hostsConnected() {
+    return hostsConnected.get();
   }
 
-  private void assemble(CoordinatorSetup setup) throws IOException {
+  private record Stored(Store store, Authorities authorities, LocalFiles files) {}
+
+  private Stored inSqlite(CoordinatorSetup setup, InstantSource clock) throws IOException {
+    CoordinatorDirectory data = new CoordinatorDirectory(setup.data());
+    keep(data.lock());
+    data.requireSqlite();
+    return new Stored(
+        keep(data.openSqlite(clock)),
+        Authorities.open(data.pki(), clock),
+        LocalFiles.open(setup.data(), setup.snapshots()));
+  }
+
+  private static Stored inEtcd(CoordinatorSetup setup, ActiveRole role, InstantSource clock) {
+    return new Stored(
+        new Store(role.term().documents(EtcdDocuments.RECORDS), clock),
+        setup.authoritiesIn(role.term().documents(EtcdDocuments.PKI)),
+        role.files());
+  }
+
+  private void assemble(CoordinatorSetup setup, Optional<ActiveRole> role) throws IOException {
     InstantSource clock = InstantSource.system();
-    Store store = keep(SqliteStore.open(setup.data()));
-    Authorities authorities = Authorities.open(setup.data().resolve("pki"), clock);
+    Optional<Term> term = role.map(ActiveRole::term);
+    Stored stored = role.isPresent() ? inEtcd(setup, role.get(), clock) : inSqlite(setup, clock);
+    Store store = stored.store();
+    Authorities authorities = stored.authorities();
     // The coordinator may have ended while it forgot a cluster.
     authorities.setCopiedAside(store::hasCluster);
-    BlobStore blobs = BlobStore.open(setup.data().resolve("blobs"));
-    // This directory must be on the same file system as the readable names of the snapshots,
-    // because these names are hard links to the files in it.
-    Path kept = setup.snapshots().resolve(".store");
-    BlobStore data = BlobStore.open(kept);
-    UploadArea uploads = new UploadArea(kept.resolve("uploads"), LARGEST_UPLOAD);
-    SnapshotStorage storage = new SnapshotStorage(setup.snapshots(), data, store.snapshots());
     long epoch = store.raiseEpoch();
     Connections connections = new Connections();
     Vertx vertx = Vertx.builder().withTransport(connections.transport()).build();
-    vertx.exceptionHandler(Coordinator::logUnhandled);
+    vertx.exceptionHandler(LiveEtcd::logUnhandled);
     keep(() -> vertx.close().toCompletionStage().toCompletableFuture().get(10, TimeUnit.SECONDS));
 
+    Optional<FileCopies> copies = role.map(it -> new FileCopies(vertx, it, store, authorities));
+    LocalFiles files = copies.map(FileCopies::shared).orElse(stored.files());
+    BlobStore blobs = files.releases();
+    BlobStore data = files.data();
+    UploadArea uploads = new UploadArea(files.uploads(), LARGEST_UPLOAD);
+    SnapshotStorage storage = new SnapshotStorage(setup.snapshots(), data, store.snapshots());
+    address = setup.dial(setup.port());
+    GroupService group =
+        new GroupService(
+            () -> address,
+            CoordinatorMain.VERSION,
+            term,
+            () -> copies.map(FileCopies::lackingCopies).orElse(0L));
+    Supplier<String> addresses = () -> String.join(",", group.addresses());
     ClientCertificates clients = new ClientCertificates(store, authorities);
     AgentGateway.Admission admission = AgentGateway.Admission.of(store, authorities, clock);
     AgentGateway gateway =
@@ -160,7 +197,8 @@ final class Coordinator implements AutoCloseable {
                     setup.data().resolve("sockets")),
                 new AgentGateway.Incarnation(epoch, CoordinatorMain.VERSION),
                 clock));
-    EtcdAdmin etcd = keep(new LiveEtcd(vertx, Deadlines.DEFAULT));
+    EtcdAdmin etcd =
+        keep(new LiveEtcd(vertx, Deadlines.DEFAULT, () -> term.flatMap(Term::objection)));
     ClusterObserver observer =
         new ClusterObserver(
             store,
@@ -192,6 +230,19 @@ final class Coordinator implements AutoCloseable {
     UploadedFiles received = new UploadedFiles(store, uploads, blobs, data);
     // Do this before the server listens, because it deletes files that no record refers to.
     received.collectAllAndCleanUp();
+    hostsConnected =
+        () ->
+            store.hosts().list().stream()
+                .filter(it -> it.state() == Hosts.State.JOINED)
+                .map(it -> gateway.isConnected(it.name()))
+                .toList();
+    if (role.isPresent()) {
+      gateway.announce(addresses);
+      executor.considerNoHostLostBefore(clock.instant().plus(GRACE));
+      ActiveDuties duties = keep(new ActiveDuties(role.get(), store));
+      duties.followStoreCluster(clients);
+      duties.keepCopies(copies.orElseThrow(), storage);
+    }
     Consumer<OperationOutcome> consequences =
         outcome -> {
           received.collectUpload(outcome);
@@ -212,7 +263,7 @@ final class Coordinator implements AutoCloseable {
                 .setHost(setup.host())
                 .setPort(setup.port())
                 .setIdleTimeout((int) IDLE.toSeconds()));
-    OperatorService operators = new OperatorService(store, authorities, () -> address, clock);
+    OperatorService operators = new OperatorService(store, authorities, addresses, clock);
     CoordinatorService coordinator =
         new CoordinatorService(store, authorities.sets(), gateway::isConnected, clock);
     coordinator.onChange(() -> certificate.update(server));
@@ -229,25 +280,31 @@ final class Coordinator implements AutoCloseable {
                         context, operations, new StoredAgentPackages(context, blobs)),
                     clients,
                     authorities,
-                    new JoinTokens(admission.enrolment(), authorities, () -> address),
+                    new JoinTokens(admission.enrolment(), authorities, addresses),
                     admission.identities(),
                     operators,
-                    coordinator),
+                    coordinator,
+                    group),
                 clock,
                 CoordinatorMain.VERSION));
     server.requestHandler(
         connections.limit(
             request -> {
-              if (AgentGateway.isAgentRequest(request)) {
+              term.ifPresent(it -> Redirection.announce(request, group.addresses()));
+              if (term.filter(it -> !it.holds()).isPresent()) {
+                new Redirection(group.addresses(), "this coordinator is no longer active")
+                    .refuse(request);
+              } else if (AgentGateway.isAgentRequest(request)) {
                 gateway.handler().handle(request);
               } else {
                 api.handle(request);
               }
             }));
     address = setup.dial(listen(server, setup));
+    keep(gateway::abandonStreams);
     certificate.renewRegularly(server);
     FirstOperator first =
-        new FirstOperator(setup.data(), address, store, authorities, operators, clock);
+        new FirstOperator(setup.data(), addresses.get(), store, authorities, operators, clock);
     coordinator.onChange(first::renewIfDue);
     first.ensure(setup.contextFile());
     first.keepRenewed(vertx);
@@ -292,7 +349,8 @@ final class Coordinator implements AutoCloseable {
       JoinTokens tokens,
       AgentIdentities identities,
       OperatorService operators,
-      CoordinatorService coordinator) {
+      CoordinatorService coordinator,
+      GroupService group) {
     Preflight preflight = new Preflight(context, operations);
     ClusterChanges changes = new ClusterChanges(context, preflight, storage);
     MemberService members =
@@ -321,6 +379,7 @@ final class Coordinator implements AutoCloseable {
         new ActivityService(context, operations),
         operators,
         coordinator,
+        group,
         context.store().audit());
   }
 

@@ -2,25 +2,25 @@ package io.quorate.coordinator;
 
 import io.quorate.common.config.Configuration;
 import io.quorate.common.config.Option;
+import io.quorate.common.error.Code;
+import io.quorate.common.error.Problem;
 import io.quorate.common.error.QuorateException;
-import io.quorate.coordinator.store.Store;
-import io.quorate.coordinator.store.sqlite.SqliteStore;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.InstantSource;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * The main class of {@code quorate-coordinator}. Reads the settings, starts the coordinator, and
- * runs until the process is told to stop. With the argument {@code restored}, it prepares a
- * restored data directory instead (see {@link RestoredDataDirectory}).
+ * runs until the process is told to stop. It can run one of the {@link StateCommands} instead.
  */
 public final class CoordinatorMain {
   static final String VERSION =
@@ -45,15 +45,6 @@ public final class CoordinatorMain {
               "context-file",
               "where the context of the first operator is written for the command line; 'none' to write it only to the data directory"));
 
-  /** These options are only valid with the argument {@code restored}. */
-  private static final List<Option> RESTORED_OPTIONS =
-      List.of(
-          Option.empty(
-              "keep-operators",
-              "with restored: operators whose certificates stay valid; all others are revoked"),
-          Option.empty(
-              "revoke-hosts", "with restored: hosts that were revoked after the backup was made"));
-
   private CoordinatorMain() {}
 
   public static void main(String[] arguments) {
@@ -65,23 +56,53 @@ public final class CoordinatorMain {
       System.out.println("quorate-coordinator " + VERSION);
       return;
     }
-    boolean restored = arguments.length > 0 && arguments[0].equals("restored");
-    List<String> flags = List.of(arguments).subList(restored ? 1 : 0, arguments.length);
     try {
-      if (restored) {
-        restored(Configuration.load(all(), flags, System.getenv()));
-        return;
-      }
-      Configuration configuration = Configuration.load(OPTIONS, flags, System.getenv());
-      Coordinator coordinator = Coordinator.start(CoordinatorSetup.of(configuration));
-      Runtime.getRuntime().addShutdownHook(new Thread(coordinator::close, "shutdown"));
-      LOG.info("listening on {}", coordinator.address());
-      reportReady();
+      run(List.of(arguments), System.getenv(), System.out)
+          .ifPresent(
+              stop -> {
+                Runtime.getRuntime()
+                    .addShutdownHook(new Thread(() -> CloseDeadline.run(stop), "shutdown"));
+                reportReady();
+              });
     } catch (QuorateException e) {
       System.err.println("ERROR " + e.getMessage());
       e.problem().causes().forEach(c -> System.err.println("  caused by: " + c));
+      if (!e.problem().state().isEmpty()) {
+        System.err.println("  state:     " + e.problem().state());
+      }
       e.problem().remedies().forEach(r -> System.err.println("  remedy:    " + r));
       System.exit(1);
+    }
+  }
+
+  /** Runs a command, or starts the coordinator. In the second case, returns how to stop it. */
+  static Optional<Runnable> run(
+      List<String> arguments, Map<String, String> environment, PrintStream out) {
+    try {
+      if (!arguments.isEmpty() && StateCommands.NAMES.contains(arguments.getFirst())) {
+        Configuration configuration =
+            Configuration.load(all(), arguments.subList(1, arguments.size()), environment);
+        new StateCommands(new StoreSettings(configuration, environment), out)
+            .run(arguments.getFirst());
+        return Optional.empty();
+      }
+      Configuration configuration = Configuration.load(forStart(), arguments, environment);
+      StoreSettings store = new StoreSettings(configuration, environment);
+      CoordinatorSetup setup = CoordinatorSetup.of(configuration);
+      if (store.usesEtcd()) {
+        return Optional.of(GroupMember.start(setup, store)::close);
+      }
+      Coordinator coordinator = Coordinator.start(setup);
+      LOG.info("listening on {}", coordinator.address());
+      return Optional.of(coordinator::close);
+    } catch (IOException | UncheckedIOException e) {
+      throw new QuorateException(
+          Problem.of(
+                  Code.Q1315,
+                  "a file cannot be read or written",
+                  "correct the cause, and run the same command again")
+              .withCause(e.toString()),
+          e);
     }
   }
 
@@ -98,30 +119,29 @@ public final class CoordinatorMain {
     }
   }
 
-  private static List<Option> all() {
-    return Stream.concat(OPTIONS.stream(), RESTORED_OPTIONS.stream()).toList();
+  private static List<Option> forStart() {
+    return Stream.concat(OPTIONS.stream(), StoreSettings.OPTIONS.stream()).toList();
   }
 
-  private static void restored(Configuration configuration) {
-    Path data = Path.of(configuration.require("data")).toAbsolutePath();
-    try (Store store = SqliteStore.open(data)) {
-      new RestoredDataDirectory(store, data, InstantSource.system().instant(), System.out)
-          .mark(
-              new RestoredDataDirectory.Choices(
-                  Set.copyOf(configuration.list("keep-operators")),
-                  Set.copyOf(configuration.list("revoke-hosts"))));
-    }
+  private static List<Option> all() {
+    return Stream.concat(forStart().stream(), StateCommands.OPTIONS.stream()).toList();
   }
 
   private static void help(PrintStream out) {
-    out.println("usage: quorate-coordinator [restored] [--config FILE] [--NAME VALUE]…");
     out.println(
-        "restored: run this once after the data directory was restored from a backup, before the start");
+        """
+        usage: quorate-coordinator [COMMAND] [--config FILE] [--NAME VALUE]…
+        Without a command, it runs the coordinator. All commands except backup need it stopped.
+          backup    write the state to an encrypted file
+          restore   replace the state with that of a backup file
+          restored  prepare a data directory that you have restored by other means
+          migrate   move the state from SQLite to etcd, or back
+        """);
     out.println(
         "A flag overrides the variable QUORATE_NAME, which overrides the file, which overrides the default.");
     for (Option option : all()) {
       out.printf(
-          "  --%-14s %s%s%n",
+          "  --%-15s %s%s%n",
           option.name(), option.meaning(), option.fallback().map(f -> " (" + f + ")").orElse(""));
     }
   }

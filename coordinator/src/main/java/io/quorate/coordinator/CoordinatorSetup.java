@@ -3,14 +3,21 @@ package io.quorate.coordinator;
 import io.quorate.common.config.Configuration;
 import io.quorate.common.error.Code;
 import io.quorate.common.error.Problem;
+import io.quorate.common.model.CoordinatorAddresses;
+import io.quorate.coordinator.cli.http.Address;
+import io.quorate.coordinator.pki.Authorities;
+import io.quorate.coordinator.pki.KeyDocuments;
+import io.quorate.coordinator.store.DocumentStore;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * The checked settings of a coordinator.
@@ -50,7 +57,11 @@ record CoordinatorSetup(
             .toAbsolutePath(),
         host,
         Integer.parseInt(listen.substring(colon + 1)),
-        names(configuration.list("names"), host),
+        names(
+            Stream.concat(
+                    configuration.list("names").stream(), advertisedHost(configuration).stream())
+                .toList(),
+            host),
         configuration.find("advertise"),
         contextFile(configuration));
   }
@@ -77,6 +88,13 @@ record CoordinatorSetup(
     return new ArrayList<>(names);
   }
 
+  private static Optional<String> advertisedHost(Configuration configuration) {
+    return configuration
+        .find("advertise")
+        .filter(CoordinatorAddresses::isValid)
+        .map(it -> Address.parse(it).host());
+  }
+
   private static Optional<Path> contextFile(Configuration configuration) {
     Optional<String> told = configuration.find("context-file");
     if (told.isPresent()) {
@@ -93,5 +111,24 @@ record CoordinatorSetup(
           String name = names.getFirst();
           return (name.contains(":") ? "[" + name + "]" : name) + ":" + actualPort;
         });
+  }
+
+  /** Opens the authorities in etcd. The server certificate stays on this machine. */
+  Authorities authoritiesIn(DocumentStore documents) {
+    return new Authorities(
+        new KeyDocuments(documents), data.resolve(Authorities.SERVER_FILE), InstantSource.system());
+  }
+
+  /** Returns the address by which the other coordinators know this one. */
+  String addressInGroup() {
+    String address = dial(port);
+    if (port == 0 || !CoordinatorAddresses.isValid(address)) {
+      throw Problem.of(
+              Code.Q1301,
+              "with a store in etcd, a coordinator needs a fixed address and port",
+              "--advertise HOST:PORT")
+          .asException();
+    }
+    return address;
   }
 }

@@ -1,17 +1,15 @@
 package io.quorate.coordinator;
 
 import io.quorate.common.model.OperationOutcome;
-import io.quorate.common.model.Seed;
 import io.quorate.coordinator.catalogue.Blob;
 import io.quorate.coordinator.catalogue.BlobStore;
+import io.quorate.coordinator.catalogue.ReferencedFiles;
 import io.quorate.coordinator.session.UploadArea;
-import io.quorate.coordinator.store.Clusters;
 import io.quorate.coordinator.store.SentOperations;
 import io.quorate.coordinator.store.Store;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -65,7 +63,7 @@ final class UploadedFiles {
       attempt(
           "remove old uploads",
           () -> uploads.keepOnly(open()).forEach(file -> strange.add(file.toString())));
-      Set<String> referenced = referenced();
+      Set<String> referenced = ReferencedFiles.all(store);
       attempt("remove old releases", () -> blobs.deleteUnreferenced(referenced::contains));
       attempt("remove old data", () -> data.deleteUnreferenced(referenced::contains));
     }
@@ -96,34 +94,6 @@ final class UploadedFiles {
         .filter(sent -> sent.outcome().isEmpty())
         .map(sent -> sent.operation().id())
         .collect(Collectors.toSet());
-  }
-
-  /** Returns the digests of all files that records refer to. */
-  private Set<String> referenced() {
-    Set<String> digests = new HashSet<>(store.snapshots().digests());
-    store.releases().list().forEach(e -> digests.add(e.release().sha256()));
-    store.agentPackages().list().forEach(e -> digests.add(e.file().sha256()));
-    for (Clusters.Cluster cluster : store.clusters().list()) {
-      cluster.intent().exports().forEach(e -> digests.add(e.sha256()));
-      seed(cluster.intent().foundation().seed()).ifPresent(digests::add);
-      store.hostConfigs().of(cluster.name()).values().stream()
-          .flatMap(i -> seed(i.document().data().seed()).stream())
-          .forEach(digests::add);
-      store.operations().of(cluster.name()).stream()
-          .flatMap(o -> o.outcome().stream())
-          .flatMap(o -> o.sha256().stream())
-          .forEach(digests::add);
-    }
-    return digests;
-  }
-
-  private static Optional<String> seed(Seed seed) {
-    return switch (seed) {
-      case Seed.Snapshot snapshot -> Optional.of(snapshot.sha256());
-      case Seed.Copy copy -> Optional.of(copy.sha256());
-      case Seed.Empty empty -> Optional.empty();
-      case Seed.Forced forced -> Optional.empty();
-    };
   }
 
   void collectUpload(OperationOutcome outcome) {

@@ -143,7 +143,10 @@ class AccessTest {
       POST /v1/operators                                             admin
       POST /v1/operators/{id}/revoke                                 admin
       POST /v1/operators/renew                                       viewer
-      GET  /v1/coordinator/authorities                               admin
+      GET /v1/coordinators                                           viewer
+      POST /v1/coordinators/add                                      admin
+      POST /v1/coordinators/remove                                   admin
+      GET /v1/coordinator/authorities                                admin
       POST /v1/coordinator/authorities/start                         admin
       POST /v1/coordinator/authorities/revert                        admin
       POST /v1/coordinator/authorities/finish                        admin
@@ -361,11 +364,17 @@ class AccessTest {
     assertEquals(Map.of(), wrong);
   }
 
-  /** Asks all at once. An answer is a status, or that the connection was closed. */
+  /**
+   * Asks many at once, but fewer than a client may. An answer is a status, or that the connection
+   * was closed.
+   */
   private static Map<String, String> answers(
       Set<String> names, Function<String, HttpClient> clients) throws Exception {
     Map<String, Future<String>> asked = new TreeMap<>();
     for (String name : names) {
+      if (asked.size() % 32 == 31) {
+        await(Future.all(List.copyOf(asked.values())));
+      }
       HttpClient client = clients.apply(name);
       Allowed allowed = METHODS.get(name);
       asked.put(

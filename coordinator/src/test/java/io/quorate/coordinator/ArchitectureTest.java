@@ -66,6 +66,7 @@ class ArchitectureTest {
             ETCD,
             SESSION,
             EDGE,
+            "io.quorate.coordinator.group..",
             API,
             CLI,
             ROOT),

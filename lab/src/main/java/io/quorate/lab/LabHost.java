@@ -93,6 +93,13 @@ public final class LabHost {
     script("cut", "switch");
   }
 
+  /**
+   * Drops packets in one direction: those that arrive here and match this expression of nftables.
+   */
+  public void dropIncoming(String match) {
+    script("cut", "--incoming", match);
+  }
+
   /** Undoes all cuts of this host's network. */
   public void heal() {
     script("heal");

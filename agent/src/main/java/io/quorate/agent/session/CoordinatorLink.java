@@ -5,6 +5,7 @@ import io.quorate.agent.reconcile.HostAgent;
 import io.quorate.common.error.Code;
 import io.quorate.common.error.Problem;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.model.CoordinatorAddresses;
 import io.quorate.common.model.HostFacts;
 import io.quorate.common.model.Operation;
 import io.quorate.common.model.OperationOutcome;
@@ -28,9 +29,13 @@ import io.vertx.grpc.common.GrpcStatus;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.HashMap;
 import java.util.HexFormat;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -45,8 +50,8 @@ import org.slf4j.LoggerFactory;
  *   <li>If the agent's certificate is due for renewal, or the coordinator has asked for a renewal,
  *       renew it.
  *   <li>Open a stream to the current coordinator, send a hello, and serve the stream until it ends.
- *   <li>If there is a known reason for the end, such as a failure or a refusal, choose the next
- *       coordinator.
+ *   <li>If the coordinator has failed, has refused the agent or has not welcomed it, choose the
+ *       next coordinator.
  *   <li>Wait before the next attempt, longer each time ({@link Backoff}). The welcome of a
  *       coordinator sets the wait to the shortest again. A refusal sets it to the longest. The
  *       agent never gives up, because the coordinator may take a refusal back.
@@ -82,6 +87,7 @@ public final class CoordinatorLink implements AutoCloseable {
   private volatile long renewAgain = System.nanoTime();
   private volatile boolean renewalRequested;
   private volatile boolean renewalFailed;
+  private volatile boolean wasWelcomed;
   private volatile boolean closed;
 
   /** The facts about this agent in its hello that do not change while it runs. */
@@ -111,21 +117,25 @@ public final class CoordinatorLink implements AutoCloseable {
   private void run() {
     try {
       Backoff backoff = new Backoff(random);
-      String said = "";
+      Map<Endpoint, String> said = new HashMap<>();
       while (!closed) {
         Optional<Problem> ended = once(backoff);
         String reason = ended.map(p -> p.code() + " " + p.sentence()).orElse("the stream ended");
-        if (!reason.equals(said) && !closed) {
-          log.warn("not connected to {}: {}", coordinators.route().endpoint(), reason);
-          said = reason;
+        Endpoint tried = coordinators.route().endpoint();
+        if (!reason.equals(said.put(tried, reason)) && !closed) {
+          log.warn("not connected to {}: {}", tried, reason);
         }
-        if (ended.isPresent()) {
+        if (ended.isPresent() || !wasWelcomed) {
           coordinators.next();
         }
         if (ended.map(CoordinatorLink::told).orElse(false)) {
           backoff.useLongestWait();
         }
-        pause(backoff.next());
+        pause(
+            backoff
+                .next()
+                .dividedBy(coordinators.count())
+                .plusMillis(1)); // one wait for each round
       }
     } catch (InterruptedException e) {
       log.debug("the link is closing");
@@ -141,11 +151,11 @@ public final class CoordinatorLink implements AutoCloseable {
   }
 
   /**
-   * True if a coordinator refused the agent. False if no coordinator could be reached, or if it had
-   * an internal error.
+   * True if a coordinator refused the agent. False if no active coordinator could be reached, or if
+   * it had an internal error.
    */
   private static boolean told(Problem problem) {
-    return problem.code() != Code.Q1401 && problem.code() != Code.Q1308;
+    return !Set.of(Code.Q1401, Code.Q1325, Code.Q1308).contains(problem.code());
   }
 
   /** Opens a stream and serves it until it ends. Returns the reason for the end, if it is known. */
@@ -153,6 +163,7 @@ public final class CoordinatorLink implements AutoCloseable {
     if (renewalDue()) {
       renew();
     }
+    wasWelcomed = false;
     Stream stream = new Stream(coordinators.route(), backoff);
     live = Optional.of(stream);
     try {
@@ -236,6 +247,8 @@ public final class CoordinatorLink implements AutoCloseable {
     }
 
     private void receive(GrpcClientResponse<FromAgent, ToAgent> response) {
+      coordinators(
+          Objects.requireNonNullElse(response.headers().get(CoordinatorAddresses.HEADER), ""));
       response.handler(session::receive);
       response.errorHandler(error -> session.broken());
       response
@@ -324,6 +337,8 @@ public final class CoordinatorLink implements AutoCloseable {
 
     @Override
     public void welcome(Welcome welcome) {
+      wasWelcomed = true;
+      coordinators.found();
       backoff.reset();
       log.info(
           "connected to {} (version {}, epoch {})",
@@ -359,6 +374,13 @@ public final class CoordinatorLink implements AutoCloseable {
     @Override
     public void renewCertificate() {
       renewalRequested = true;
+    }
+
+    @Override
+    public void coordinators(String addresses) {
+      if (coordinators.learn(addresses)) {
+        tell(coordinators::saveLearned);
+      }
     }
 
     private void tell(Runnable message) {

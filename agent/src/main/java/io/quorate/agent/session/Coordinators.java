@@ -1,5 +1,6 @@
 package io.quorate.agent.session;
 
+import io.quorate.common.model.CoordinatorAddresses;
 import io.quorate.common.pki.CertificateRequest;
 import io.quorate.common.tls.TlsOptions;
 import io.quorate.common.wire.IdentityWire;
@@ -8,8 +9,14 @@ import io.quorate.common.wire.v1.RenewReply;
 import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.security.KeyPair;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Knows the addresses of the coordinators and the identity with which the agent calls them. Every
@@ -17,12 +24,16 @@ import java.util.Optional;
  * renewal.
  */
 public final class Coordinators implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(Coordinators.class);
+
   private final Vertx vertx;
   private final IdentityFiles files;
-  private final List<Endpoint> endpoints;
+  private final List<Endpoint> given;
+  private final Set<Endpoint> tried = new HashSet<>();
+  private List<Endpoint> learned;
   private Identity identity;
   private CoordinatorClient client;
-  private int current;
+  private Endpoint current;
 
   /**
    * Creates the object without connecting to a coordinator.
@@ -34,7 +45,12 @@ public final class Coordinators implements AutoCloseable {
       Vertx vertx, IdentityFiles files, Identity identity, List<Endpoint> configured) {
     this.vertx = vertx;
     this.files = files;
-    this.endpoints = configured.isEmpty() ? files.coordinators() : List.copyOf(configured);
+    this.given = configured.isEmpty() ? files.coordinators() : List.copyOf(configured);
+    this.learned = endpoints(files.learnedCoordinators());
+    this.current =
+        all().stream()
+            .findFirst()
+            .orElseGet(() -> Endpoint.parse("no-coordinator-configured.invalid"));
     this.identity = identity;
     this.client = client(vertx, identity);
   }
@@ -43,12 +59,66 @@ public final class Coordinators implements AutoCloseable {
   record Route(CoordinatorClient client, Endpoint endpoint) {}
 
   synchronized Route route() {
-    return new Route(client, endpoints.get(current));
+    return new Route(client, current);
   }
 
   /** Chooses the next coordinator, because the current one failed or refused the agent. */
   synchronized void next() {
-    current = (current + 1) % endpoints.size();
+    tried.add(current);
+    if (tried.containsAll(all())) {
+      tried.retainAll(Set.of(current));
+    }
+    current = all().stream().filter(it -> !tried.contains(it)).findFirst().orElse(current);
+  }
+
+  /**
+   * The given addresses stay in use, because this host may reach a coordinator only by one of them.
+   */
+  private List<Endpoint> all() {
+    return Stream.concat(learned.stream(), given.stream()).distinct().toList();
+  }
+
+  synchronized int count() {
+    return Math.max(1, all().size());
+  }
+
+  /**
+   * Takes the addresses that a coordinator has sent, the active one first. Returns true if they are
+   * new.
+   */
+  synchronized boolean learn(String addresses) {
+    List<Endpoint> told = endpoints(addresses);
+    boolean isNew = !told.isEmpty() && !told.equals(learned);
+    if (isNew) {
+      learned = told;
+      tried.remove(told.getFirst());
+    }
+    return isNew;
+  }
+
+  /**
+   * Must be called when a coordinator has accepted the agent. The next search then asks all others
+   * before this one.
+   */
+  synchronized void found() {
+    tried.clear();
+  }
+
+  /** Blocks. */
+  void saveLearned() {
+    String addresses;
+    synchronized (this) {
+      addresses = learned.stream().map(Endpoint::toString).collect(Collectors.joining(","));
+    }
+    try {
+      files.saveLearnedCoordinators(addresses);
+    } catch (IOException e) {
+      LOG.warn("the addresses of the coordinators cannot be stored: {}", e.toString());
+    }
+  }
+
+  private static List<Endpoint> endpoints(String addresses) {
+    return CoordinatorAddresses.parse(addresses).stream().map(Endpoint::parse).toList();
   }
 
   public synchronized Identity identity() {

@@ -63,8 +63,8 @@ public final class HostJoiner {
   }
 
   /**
-   * Joins at the first coordinator that can be reached. If this coordinator refuses, the others are
-   * not tried. Blocks.
+   * Joins at the first coordinator that can be reached and is active. If this coordinator refuses,
+   * the others are not tried. Blocks.
    */
   public Identity join(Invitation invitation) {
     Optional<Identity> already = files.load();
@@ -83,7 +83,7 @@ public final class HostJoiner {
       try {
         return join(endpoint, invitation);
       } catch (QuorateException failure) {
-        if (failure.problem().code() != Code.Q1401) {
+        if (failure.problem().code() != Code.Q1401 && failure.problem().code() != Code.Q1325) {
           throw failure;
         }
         last = failure;

@@ -9,6 +9,9 @@ import io.quorate.common.pki.KeyAlgorithm;
 import io.quorate.common.pki.Keys;
 import io.quorate.common.pki.SecretFiles;
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyPair;
 import java.security.cert.X509Certificate;
@@ -107,6 +110,19 @@ public final class IdentityFiles {
     } catch (IOException e) {
       throw failed(e);
     }
+  }
+
+  /** Returns the addresses that a coordinator has sent last. A damaged file counts as empty. */
+  String learnedCoordinators() {
+    try (InputStream in = Files.newInputStream(directory.resolve("coordinators-learned"))) {
+      return new String(in.readNBytes(4096), StandardCharsets.US_ASCII);
+    } catch (IOException e) {
+      return "";
+    }
+  }
+
+  void saveLearnedCoordinators(String addresses) throws IOException {
+    SecretFiles.write(directory.resolve("coordinators-learned"), addresses);
   }
 
   private QuorateException failed(Exception cause) {

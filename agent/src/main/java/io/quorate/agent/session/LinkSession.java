@@ -71,6 +71,9 @@ final class LinkSession {
      */
     void renewCertificate();
 
+    /** The addresses of all coordinators, separated by commas. */
+    void coordinators(String addresses);
+
     void closed(Optional<Problem> why);
   }
 
@@ -130,6 +133,7 @@ final class LinkSession {
 
   private void answer(Ping ping) {
     write(FromAgent.newBuilder().setPong(Pong.newBuilder().setNonce(ping.getNonce())).build());
+    listener.coordinators(ping.getCoordinators());
     if (ping.getRenewCertificate()) {
       listener.renewCertificate();
     }

@@ -69,6 +69,11 @@ public enum Code {
   Q1322("expired certificates cannot be replaced"),
   Q1323("the replacement of the coordinator's authorities is not finished"),
   Q1324("wrong hosts were named for quorate adopt"),
+  Q1325("this coordinator is not the active one"),
+  Q1326("the store does not fit this coordinator"),
+  Q1327("the cluster is the store of the coordinators"),
+  Q1328("a backup of the coordinator cannot be made or used"),
+  Q1329("a coordinator or the copy of a file is missing"),
   // 14xx the command line
   Q1401("coordinator unreachable"),
   Q1402("no context: the command line does not know a coordinator"),

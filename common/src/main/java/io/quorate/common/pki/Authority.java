@@ -43,7 +43,6 @@ import org.bouncycastle.util.IPAddress;
  * little slow accepts it at once. It never ends later than the authority.
  */
 public final class Authority {
-  private static final Duration BACKDATED = Duration.ofMinutes(1);
   private static final SecureRandom RANDOM = new SecureRandom();
 
   /** The first byte of every certificate: the tag of an ASN.1 sequence. */
@@ -163,7 +162,7 @@ public final class Authority {
           new JcaX509v3CertificateBuilder(
               certificate,
               leaf.serial().orElseGet(Authority::serial),
-              Date.from(now.minus(BACKDATED)),
+              Date.from(now.minus(backdating(leaf))),
               Date.from(end.isBefore(last) ? end : last),
               subject(leaf),
               holder);
@@ -236,5 +235,16 @@ public final class Authority {
   /** Returns a positive random number of 127 bits. */
   private static BigInteger serial() {
     return new BigInteger(127, RANDOM).setBit(126);
+  }
+
+  /**
+   * A new certificate must work at once, also if the issuer's clock is ahead. But a short one would
+   * be due for renewal from its start, and the begin of one with a URI tells when an agent or an
+   * operator got it.
+   */
+  private static Duration backdating(CertificateTemplate leaf) {
+    return leaf.validity().toDays() >= 7 && leaf.uris().isEmpty()
+        ? Duration.ofHours(1)
+        : Duration.ofMinutes(1);
   }
 }

@@ -29,7 +29,7 @@ public final class RouteTable {
     List<Route> routes = new ArrayList<>();
     Stream.of(
             PlanRoutes.of(services.clusters()),
-            ClusterRoutes.of(services.clusters(), services.coordinator()),
+            ClusterRoutes.of(services.clusters(), services.coordinator(), services.group()),
             RolloutRoutes.of(services.rollouts()),
             MemberRoutes.of(services.members()),
             SnapshotRoutes.of(services.snapshots()),
@@ -38,7 +38,7 @@ public final class RouteTable {
             AdoptionRoutes.of(services.adoption(), services.certificates()),
             CatalogueRoutes.of(services.releases()),
             OperatorRoutes.of(services.operators()),
-            CoordinatorRoutes.of(services.coordinator()),
+            CoordinatorRoutes.of(services.coordinator(), services.group()),
             ActivityRoutes.of(services.activity(), services.audit(), setup.version(), pause))
         .forEach(routes::addAll);
     routes.addAll(MachineRoutes.of(services, setup.version(), List.copyOf(routes)));

@@ -259,4 +259,9 @@ public final class Requests {
       accept = List.copyOf(accept);
     }
   }
+
+  /**
+   * @param address HOST:PORT, as the coordinator advertises it
+   */
+  public record CoordinatorAddress(String address) {}
 }

@@ -19,9 +19,11 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,10 +47,33 @@ public final class BlobStore {
 
   private final Path finished;
   private final Path incoming;
+  private final Optional<Copies> copies;
 
-  private BlobStore(Path root) {
-    this.finished = root.resolve("sha256");
-    this.incoming = root.resolve("incoming");
+  /** The copies of these files on other coordinators. */
+  public interface Copies {
+
+    /** Copies a new file to them as far as possible. Does not throw. */
+    void spread(String sha256);
+
+    /** Fetches a file that is missing here. Throws Q1329 if no running coordinator has it. */
+    void fetch(String sha256);
+  }
+
+  private BlobStore(Path finished, Path incoming, Optional<Copies> copies) {
+    this.finished = finished;
+    this.incoming = incoming;
+    this.copies = copies;
+  }
+
+  /** Returns the same files, for the active one of several coordinators. */
+  public BlobStore with(Copies others) {
+    return new BlobStore(finished, incoming, Optional.of(others));
+  }
+
+  void fetchIfMissing(String sha256) {
+    if (Files.notExists(file(sha256))) {
+      copies.ifPresent(others -> others.fetch(sha256));
+    }
   }
 
   /**
@@ -56,7 +81,8 @@ public final class BlobStore {
    * process.
    */
   public static BlobStore open(Path root) {
-    BlobStore store = new BlobStore(root);
+    BlobStore store =
+        new BlobStore(root.resolve("sha256"), root.resolve("incoming"), Optional.empty());
     try {
       for (Path directory : List.of(root, store.finished, store.incoming)) {
         PrivateFiles.ensureDirectory(directory);
@@ -125,6 +151,7 @@ public final class BlobStore {
 
   /** Returns the path of a stored file, for example to send it to a host. */
   public Optional<Path> path(String sha256) {
+    fetchIfMissing(sha256);
     return find(sha256).map(blob -> file(sha256));
   }
 
@@ -192,6 +219,17 @@ public final class BlobStore {
     }
   }
 
+  public Set<String> digests() {
+    try (Stream<Path> files = Files.list(finished)) {
+      return files
+          .filter(BlobStore::isBlob)
+          .map(file -> file.getFileName().toString())
+          .collect(Collectors.toSet());
+    } catch (IOException e) {
+      throw PrivateFiles.failed(finished, e);
+    }
+  }
+
   /** Returns files among the stored ones that do not belong there. The store never changes them. */
   public List<Path> strange() {
     try (Stream<Path> files = Files.list(finished)) {
@@ -213,6 +251,7 @@ public final class BlobStore {
     } else {
       PrivateFiles.publish(file, name);
     }
+    copies.ifPresent(others -> others.spread(blob.sha256()));
   }
 
   static RuntimeException tooLarge(long limit) {

@@ -89,10 +89,7 @@ public final class SnapshotStorage implements Snapshots.SnapshotFileStore {
         dropUnlessShared(snapshot);
         throw problem.get().asException();
       }
-      Path name = name(snapshot);
-      PrivateFiles.ensureDirectory(directory);
-      PrivateFiles.ensureDirectory(directory.resolve(snapshot.cluster().value()));
-      blobs.linkTo(snapshot.sha256(), name);
+      link(snapshot);
       Snapshots.Snapshot good = verified(snapshot, now);
       records.save(good);
       return good;
@@ -157,10 +154,7 @@ public final class SnapshotStorage implements Snapshots.SnapshotFileStore {
               described.content(),
               problem.isPresent() ? Optional.empty() : Optional.of(now),
               Optional.empty());
-      Path name = name(snapshot);
-      PrivateFiles.ensureDirectory(directory);
-      PrivateFiles.ensureDirectory(directory.resolve(snapshot.cluster().value()));
-      blobs.linkTo(snapshot.sha256(), name);
+      link(snapshot);
       records.save(snapshot);
       return snapshot;
     } catch (IOException e) {
@@ -173,6 +167,7 @@ public final class SnapshotStorage implements Snapshots.SnapshotFileStore {
    * it is a good snapshot.
    */
   public boolean intact(Snapshots.Snapshot snapshot) {
+    blobs.fetchIfMissing(snapshot.sha256());
     return blobs.intact(snapshot.sha256());
   }
 
@@ -219,6 +214,22 @@ public final class SnapshotStorage implements Snapshots.SnapshotFileStore {
     return id;
   }
 
+  private void link(Snapshots.Snapshot snapshot) throws IOException {
+    Path name = name(snapshot);
+    PrivateFiles.ensureDirectory(directory);
+    PrivateFiles.ensureDirectory(directory.resolve(snapshot.cluster().value()));
+    blobs.linkTo(snapshot.sha256(), name);
+  }
+
+  /** Gives readable names to the snapshots that have come from another coordinator. */
+  public synchronized void addMissingNames() throws IOException {
+    for (Snapshots.Snapshot snapshot : records.all()) {
+      if (holds(snapshot.sha256())) {
+        link(snapshot);
+      }
+    }
+  }
+
   /** Returns the path of the hard link with the readable name. */
   public Path name(Snapshots.Snapshot snapshot) {
     return directory
@@ -240,6 +251,7 @@ public final class SnapshotStorage implements Snapshots.SnapshotFileStore {
   }
 
   private Optional<Problem> problem(Snapshots.Snapshot snapshot) throws IOException {
+    blobs.fetchIfMissing(snapshot.sha256());
     return SnapshotFile.problem(blobs.file(snapshot.sha256()), snapshot.sha256());
   }
 

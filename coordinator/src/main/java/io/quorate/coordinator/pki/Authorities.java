@@ -1,5 +1,6 @@
 package io.quorate.coordinator.pki;
 
+import io.quorate.common.error.QuorateException;
 import io.quorate.common.model.ClusterName;
 import io.quorate.common.model.HostName;
 import io.quorate.common.pki.Authority;
@@ -11,11 +12,8 @@ import io.quorate.common.pki.Keys;
 import io.quorate.common.pki.Pin;
 import io.quorate.common.pki.SecretFiles;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.KeyPair;
 import java.security.MessageDigest;
@@ -40,8 +38,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Issues and checks certificates with the coordinator's own authorities ({@link AuthoritySets}).
- * Each cluster has two more authorities ({@link ClusterAuthorities}). All are in a directory that
- * only the coordinator can read.
+ * Each cluster has two more authorities ({@link ClusterAuthorities}). All are in {@link KeyFiles}.
  *
  * <ol>
  *   <li>The subject, names and usages of a certificate come from the arguments, which the callers
@@ -52,6 +49,8 @@ import org.slf4j.LoggerFactory;
  * </ol>
  */
 public final class Authorities {
+  public static final String SERVER_FILE = "coordinator.pem";
+
   private static final Logger LOG = LoggerFactory.getLogger(Authorities.class);
 
   /** This file is beside the authorities of a cluster if their keys have left the coordinator. */
@@ -65,15 +64,22 @@ public final class Authorities {
   private static final String OPERATOR_URI = "quorate://operator/";
   private static final String CONFIGURATION = "quorate host configuration 1\n";
 
-  private final Path directory;
+  private final KeyFiles files;
+  private final Path serverFile;
   private final InstantSource clock;
   private final AuthoritySets sets;
   private final Map<ClusterName, ClusterAuthorities> clusters = new HashMap<>();
 
-  private Authorities(Path directory, InstantSource clock) {
-    this.directory = directory;
+  /**
+   * Creates the authorities that are missing. Blocks.
+   *
+   * @param serverFile for the server certificate, which differs for each coordinator
+   */
+  public Authorities(KeyFiles files, Path serverFile, InstantSource clock) {
+    this.files = files;
+    this.serverFile = serverFile;
     this.clock = clock;
-    this.sets = new AuthoritySets(directory, clock);
+    this.sets = new AuthoritySets(files, clock);
   }
 
   /** Opens the directory, and creates the authorities that are missing. Blocks. */
@@ -81,9 +87,9 @@ public final class Authorities {
     try {
       SecretFiles.makeDirectory(directory);
     } catch (IOException e) {
-      throw AuthorityFile.failed(directory, e);
+      throw AuthorityFile.failed(directory.toString(), e);
     }
-    return new Authorities(directory, clock);
+    return new Authorities(new KeyDirectory(directory), directory.resolve(SERVER_FILE), clock);
   }
 
   public AuthoritySets sets() {
@@ -117,8 +123,7 @@ public final class Authorities {
    * certificate is used again if it is for these names and valid for 30 more days.
    */
   public synchronized Credentials coordinator(List<String> names) {
-    Path file = directory.resolve("coordinator.pem");
-    Optional<Credentials> stored = stored(file).filter(it -> fits(it.certificate(), names));
+    Optional<Credentials> stored = stored(serverFile).filter(it -> fits(it.certificate(), names));
     if (stored.isPresent()) {
       return stored.get();
     }
@@ -134,10 +139,10 @@ public final class Authorities {
     Credentials fresh =
         new Credentials(keys.getPrivate(), List.of(certificate, authority.certificate()));
     try {
-      SecretFiles.write(file, fresh.toPem());
+      SecretFiles.write(serverFile, fresh.toPem());
     } catch (IOException e) {
       // Use it anyway: clients may no longer trust the authority of the previous certificate.
-      LOG.warn("the new server certificate cannot be stored in {}: {}", file, e.getMessage());
+      LOG.warn("the new server certificate cannot be stored in {}: {}", serverFile, e.getMessage());
     }
     return fresh;
   }
@@ -150,6 +155,23 @@ public final class Authorities {
           "the server certificate {} cannot be read, and is replaced: {}", file, e.getMessage());
       return Optional.empty();
     }
+  }
+
+  /**
+   * Returns a new client certificate that only passes the TLS handshake. It identifies no operator.
+   */
+  public Credentials forOtherCoordinators() {
+    KeyPair keys = Keys.generate(KeyAlgorithm.ECDSA_P256);
+    X509Certificate certificate =
+        sets.inUse()
+            .signer()
+            .operators()
+            .issue(
+                CertificateTemplate.of(
+                    "Quorate coordinator", SERVER_VALIDITY, CertificateTemplate.Usage.CLIENT),
+                keys.getPublic(),
+                clock.instant());
+    return new Credentials(keys.getPrivate(), List.of(certificate));
   }
 
   /** Signs the certificate of an agent. It is valid only for this host, and only for a client. */
@@ -260,18 +282,17 @@ public final class Authorities {
 
   /** Returns the two authorities of a cluster, and creates them the first time. */
   public synchronized ClusterAuthorities cluster(ClusterName cluster) {
-    return clusters.computeIfAbsent(
-        cluster, name -> ClusterAuthorities.open(clusters().resolve(name.value()), name, clock));
+    return clusters.computeIfAbsent(cluster, name -> ClusterAuthorities.open(files, name, clock));
   }
 
   /** Must be called before the keys of a cluster's authorities leave the coordinator. */
   public void noteCopy(ClusterName cluster) {
     var unused = cluster(cluster); // creates the directory if nothing has used it yet
-    Path note = clusters().resolve(cluster.value()).resolve(COPIED);
+    String note = KeyFiles.CLUSTERS + cluster + "/" + COPIED;
     try {
-      SecretFiles.write(note, clock.instant() + "\n");
+      files.write(note, clock.instant() + "\n");
     } catch (IOException e) {
-      throw AuthorityFile.failed(note, e);
+      throw AuthorityFile.failed(files.describe(note), e);
     }
   }
 
@@ -281,24 +302,20 @@ public final class Authorities {
    * they are in later backups.
    */
   public synchronized void setCopiedAside(Predicate<ClusterName> exists) {
-    try (Stream<Path> all = Files.list(clusters())) {
-      for (Path authorities : all.filter(it -> Files.exists(it.resolve(COPIED))).toList()) {
-        Optional<ClusterName> cluster = ClusterName.ifLegal(authorities.getFileName().toString());
+    try {
+      for (String note :
+          files.ofClusters().stream().filter(it -> it.endsWith("/" + COPIED)).toList()) {
+        String directory = note.substring(0, note.lastIndexOf('/'));
+        Optional<ClusterName> cluster =
+            ClusterName.ifLegal(directory.substring(KeyFiles.CLUSTERS.length()));
         if (cluster.filter(exists.negate()).isPresent()) {
           clusters.remove(cluster.get());
-          long now = clock.instant().toEpochMilli();
-          Files.move(authorities, clusters().resolve(cluster.get() + "." + now));
+          files.renameDirectory(directory, directory + "." + clock.millis());
         }
       }
-    } catch (NoSuchFileException e) {
-      LOG.debug("there was no cluster yet");
-    } catch (IOException | UncheckedIOException e) {
+    } catch (IOException | QuorateException e) {
       LOG.warn("authorities with copied keys cannot be set aside; the next start tries again", e);
     }
-  }
-
-  private Path clusters() {
-    return directory.resolve("clusters");
   }
 
   private Authority coordinatorAuthority() {

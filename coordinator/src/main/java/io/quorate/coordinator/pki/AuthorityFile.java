@@ -5,9 +5,7 @@ import io.quorate.common.error.Problem;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.pki.Authority;
 import io.quorate.common.pki.KeyAlgorithm;
-import io.quorate.common.pki.SecretFiles;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -22,25 +20,25 @@ final class AuthorityFile {
   private AuthorityFile() {}
 
   /** Returns empty if the file is missing. */
-  static Optional<Authority> open(Path file) {
+  static Optional<Authority> open(KeyFiles files, String file) {
     try {
-      return SecretFiles.read(file).map(Authority::fromPem);
+      return files.read(file).map(Authority::fromPem);
     } catch (IOException | IllegalArgumentException e) {
-      throw failed(file, e);
+      throw failed(files.describe(file), e);
     }
   }
 
-  static Authority openOrCreate(Path file, String name, Instant now) {
-    Optional<Authority> stored = open(file);
+  static Authority openOrCreate(KeyFiles files, String file, String name, Instant now) {
+    Optional<Authority> stored = open(files, file);
     if (stored.isPresent()) {
       return stored.get();
     }
     try {
       Authority fresh = Authority.create(name, KeyAlgorithm.ECDSA_P256, VALIDITY, now);
-      SecretFiles.write(file, fresh.toPem());
+      files.write(file, fresh.toPem());
       return fresh;
     } catch (IOException e) {
-      throw failed(file, e);
+      throw failed(files.describe(file), e);
     }
   }
 
@@ -48,7 +46,7 @@ final class AuthorityFile {
    * Returns the exception for a file that cannot be used. An unreadable authority is never
    * replaced, because all certificates that it has signed would become invalid.
    */
-  static QuorateException failed(Path file, Exception cause) {
+  static QuorateException failed(String file, Exception cause) {
     return new QuorateException(
         Problem.of(
                 Code.Q1301, "%s cannot be read or written: %s".formatted(file, cause.getMessage()))

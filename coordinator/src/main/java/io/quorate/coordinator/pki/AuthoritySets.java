@@ -2,13 +2,12 @@ package io.quorate.coordinator.pki;
 
 import io.quorate.common.error.Code;
 import io.quorate.common.error.Problem;
+import io.quorate.common.error.QuorateException;
 import io.quorate.common.pki.Pin;
-import io.quorate.common.pki.SecretFiles;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
@@ -37,7 +36,7 @@ public final class AuthoritySets {
       Pattern.compile("coordinator-ca(?:\\.([1-9][0-9]{0,3}))?\\.pem");
   private static final Pattern REMOVED = Pattern.compile("removed\\.([1-9][0-9]{0,3})");
 
-  private final Path directory;
+  private final KeyFiles files;
   private final InstantSource clock;
   private volatile InUse inUse;
 
@@ -57,8 +56,8 @@ public final class AuthoritySets {
     }
   }
 
-  AuthoritySets(Path directory, InstantSource clock) {
-    this.directory = directory;
+  AuthoritySets(KeyFiles files, InstantSource clock) {
+    this.files = files;
     this.clock = clock;
     this.inUse = read();
   }
@@ -84,9 +83,9 @@ public final class AuthoritySets {
   public synchronized void start() {
     TrustedSets trusted = trusted();
     if (trusted.isReverting()) {
-      change(() -> SecretFiles.delete(reverted(trusted.other())));
+      change(() -> files.delete(reverted(trusted.other())));
     } else if (!trusted.isReplacing()) {
-      change(() -> AuthoritySet.open(directory, nextNumber(), clock.instant()));
+      change(() -> AuthoritySet.open(files, nextNumber(), clock.instant()));
     }
   }
 
@@ -94,7 +93,7 @@ public final class AuthoritySets {
   public synchronized void revert() {
     TrustedSets trusted = trusted();
     if (trusted.isReplacing() && !trusted.isReverting()) {
-      change(() -> SecretFiles.write(reverted(trusted.signer()), ""));
+      change(() -> files.write(reverted(trusted.signer()), ""));
     }
   }
 
@@ -102,7 +101,7 @@ public final class AuthoritySets {
   public synchronized void finish() {
     TrustedSets trusted = trusted();
     if (trusted.isReplacing()) {
-      change(() -> SecretFiles.write(directory.resolve("removed." + trusted.other()), ""));
+      change(() -> files.write("removed." + trusted.other(), ""));
     }
   }
 
@@ -114,7 +113,7 @@ public final class AuthoritySets {
     try {
       change.make();
     } catch (IOException e) {
-      throw AuthorityFile.failed(directory, e);
+      throw AuthorityFile.failed(files.describe(""), e);
     } finally {
       inUse = read(); // a write can fail after the file has got its name
     }
@@ -128,16 +127,16 @@ public final class AuthoritySets {
       }
     }
     int newest = trusted.isEmpty() ? nextNumber() : trusted.removeLast();
-    AuthoritySet newer = AuthoritySet.open(directory, newest, clock.instant());
+    AuthoritySet newer = AuthoritySet.open(files, newest, clock.instant());
     AuthoritySet older =
-        trusted.isEmpty() ? newer : AuthoritySet.open(directory, trusted.last(), clock.instant());
-    return Files.exists(reverted(newest)) ? new InUse(older, newer) : new InUse(newer, older);
+        trusted.isEmpty() ? newer : AuthoritySet.open(files, trusted.last(), clock.instant());
+    return names().contains(reverted(newest)) ? new InUse(older, newer) : new InUse(newer, older);
   }
 
   private void deleteKeys(int number) {
     try {
-      AuthoritySet.delete(directory, number);
-    } catch (IOException e) {
+      AuthoritySet.delete(files, number);
+    } catch (IOException | QuorateException e) {
       LOG.warn("the keys of removed authorities cannot be deleted; the next start tries again", e);
     }
   }
@@ -148,26 +147,31 @@ public final class AuthoritySets {
     if (used.contains(HIGHEST)) {
       throw Problem.of(
               Code.Q1301,
-              "%s has a file with the highest possible number, %d".formatted(directory, HIGHEST))
-          .withRemedy("ls -l " + directory)
+              "%s has a file with the highest possible number, %d"
+                  .formatted(files.describe(""), HIGHEST))
+          .withRemedy("remove that file")
           .asException();
     }
     return used.isEmpty() ? 1 : used.last() + 1;
   }
 
   private SortedSet<Integer> numbers(Pattern name) {
-    try (Stream<Path> files = Files.list(directory)) {
-      return files
-          .map(file -> name.matcher(file.getFileName().toString()))
-          .filter(Matcher::matches)
-          .map(found -> found.group(1) == null ? 1 : Integer.parseInt(found.group(1)))
-          .collect(Collectors.toCollection(TreeSet::new));
+    return names().stream()
+        .map(name::matcher)
+        .filter(Matcher::matches)
+        .map(found -> found.group(1) == null ? 1 : Integer.parseInt(found.group(1)))
+        .collect(Collectors.toCollection(TreeSet::new));
+  }
+
+  private List<String> names() {
+    try {
+      return files.own();
     } catch (IOException e) {
-      throw AuthorityFile.failed(directory, e);
+      throw AuthorityFile.failed(files.describe(""), e);
     }
   }
 
-  private Path reverted(int number) {
-    return directory.resolve("reverted." + number);
+  private static String reverted(int number) {
+    return "reverted." + number;
   }
 }

@@ -11,9 +11,6 @@ import io.quorate.common.pki.CertificateTemplate;
 import io.quorate.common.pki.Credentials;
 import io.quorate.common.pki.KeyAlgorithm;
 import io.quorate.common.pki.Keys;
-import io.quorate.common.pki.SecretFiles;
-import java.io.IOException;
-import java.nio.file.Path;
 import java.security.KeyPair;
 import java.security.PublicKey;
 import java.security.cert.X509Certificate;
@@ -43,10 +40,10 @@ public final class ClusterAuthorities {
   private static final Duration OWN_VALIDITY = Duration.ofDays(30);
   private static final List<String> LOOPBACK = List.of("127.0.0.1", "::1", "localhost");
 
-  private final Path directory;
+  private final KeyFiles files;
   private final ClusterName cluster;
   private final InstantSource clock;
-  private final Map<Path, Authority> authorities = new HashMap<>();
+  private final Map<String, Authority> authorities = new HashMap<>();
   private Optional<Own> own = Optional.empty();
 
   /** Whom the members trust an authority for. */
@@ -65,19 +62,14 @@ public final class ClusterAuthorities {
 
   private record Own(int signer, Credentials credentials) {}
 
-  private ClusterAuthorities(Path directory, ClusterName cluster, InstantSource clock) {
-    this.directory = directory;
+  private ClusterAuthorities(KeyFiles files, ClusterName cluster, InstantSource clock) {
+    this.files = files;
     this.cluster = cluster;
     this.clock = clock;
   }
 
-  static ClusterAuthorities open(Path directory, ClusterName cluster, InstantSource clock) {
-    try {
-      SecretFiles.makeDirectory(directory);
-    } catch (IOException e) {
-      throw AuthorityFile.failed(directory, e);
-    }
-    ClusterAuthorities authorities = new ClusterAuthorities(directory, cluster, clock);
+  static ClusterAuthorities open(KeyFiles files, ClusterName cluster, InstantSource clock) {
+    ClusterAuthorities authorities = new ClusterAuthorities(files, cluster, clock);
     authorities.create(Kind.PEERS, 1);
     authorities.create(Kind.CLIENTS, 1);
     return authorities;
@@ -85,10 +77,10 @@ public final class ClusterAuthorities {
 
   /** Creates an authority, unless it exists already. */
   public synchronized void create(Kind kind, int number) {
-    Path file = file(kind, number);
+    String file = file(kind, number);
     String name = "etcd %s %s%s".formatted(cluster, kind.word, number == 1 ? "" : " " + number);
     authorities.computeIfAbsent(
-        file, path -> AuthorityFile.openOrCreate(path, name, clock.instant()));
+        file, path -> AuthorityFile.openOrCreate(files, path, name, clock.instant()));
   }
 
   /**
@@ -110,8 +102,8 @@ public final class ClusterAuthorities {
     return number;
   }
 
-  private Path file(Kind kind, int number) {
-    return directory.resolve(name(kind, number) + ".pem");
+  private String file(Kind kind, int number) {
+    return KeyFiles.CLUSTERS + cluster + "/" + name(kind, number) + ".pem";
   }
 
   private static String name(Kind kind, int number) {
@@ -122,13 +114,13 @@ public final class ClusterAuthorities {
     return authorities.computeIfAbsent(
         file(kind, number),
         path ->
-            AuthorityFile.open(path)
+            AuthorityFile.open(files, path)
                 .orElseThrow(
                     () ->
                         Problem.of(
                                 Code.Q1301,
                                 "authority %d for the %s of %s is missing: %s"
-                                    .formatted(number, kind.word, cluster, path))
+                                    .formatted(number, kind.word, cluster, files.describe(path)))
                             .withRemedy(
                                 "restore a backup of the coordinator that was made after this authority")
                             .asException()));
@@ -215,6 +207,10 @@ public final class ClusterAuthorities {
             CertificateTemplate.of(commonName, validity, CertificateTemplate.Usage.CLIENT),
             key,
             clock.instant());
+  }
+
+  public boolean signedClient(X509Certificate certificate, int signer) {
+    return authority(Kind.CLIENTS, own(signer)).signed(certificate);
   }
 
   /** Quorate's first authority takes the place of those from before, which it cannot use. */

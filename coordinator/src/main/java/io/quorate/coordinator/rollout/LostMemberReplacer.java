@@ -20,6 +20,7 @@ import io.quorate.coordinator.store.Clusters.Cluster;
 import io.quorate.coordinator.store.Store;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 
@@ -34,9 +35,11 @@ final class LostMemberReplacer {
   private final Store store;
   private final Agents agents;
   private final InstantSource clock;
+  private final Instant notBefore;
   private Optional<String> lastEvent = Optional.empty();
 
-  LostMemberReplacer(Store store, Agents agents, InstantSource clock) {
+  LostMemberReplacer(Store store, Agents agents, InstantSource clock, Instant notBefore) {
+    this.notBefore = notBefore;
     this.store = store;
     this.agents = agents;
     this.clock = clock;
@@ -65,6 +68,14 @@ final class LostMemberReplacer {
   }
 
   private boolean replace(Cluster cluster, AutomaticReplacement.Verdict.Replace replace) {
+    if (clock.instant().isBefore(notBefore)) {
+      addEvent(
+          cluster,
+          Code.Q3405,
+          "no automatic replacement before %s, because this coordinator has just become active"
+              .formatted(notBefore.truncatedTo(ChronoUnit.SECONDS)));
+      return false;
+    }
     Optional<String> address = spareAddress(replace.spare(), cluster.spec().member(replace.gone()));
     if (address.isEmpty()) {
       addEvent(

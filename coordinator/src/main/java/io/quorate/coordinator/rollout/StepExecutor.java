@@ -44,6 +44,7 @@ public final class StepExecutor {
   private final ClusterObserver observer;
   private final InstantSource clock;
   private final OperationIds operations;
+  private Instant replacementsFrom = Instant.MIN;
 
   /** The coordinator's epoch, and a source of new ids for operations. */
   public record OperationIds(long epoch, Supplier<String> newId) {}
@@ -65,7 +66,15 @@ public final class StepExecutor {
 
   /** A new one for each cluster, because it remembers which event it has written last. */
   LostMemberReplacer lostMemberReplacer() {
-    return new LostMemberReplacer(store, agents, clock);
+    return new LostMemberReplacer(store, agents, clock, replacementsFrom);
+  }
+
+  /**
+   * After a failover, agents need time to find this coordinator. Must be called before the first
+   * worker is created.
+   */
+  public void considerNoHostLostBefore(Instant moment) {
+    replacementsFrom = moment;
   }
 
   /**

@@ -1,6 +1,8 @@
 package io.quorate.coordinator.rollout;
 
+import io.quorate.common.error.Code;
 import io.quorate.common.error.Problem;
+import io.quorate.common.error.QuorateException;
 import io.quorate.common.model.ClusterName;
 import io.quorate.common.model.HostName;
 import io.quorate.coordinator.plan.Step;
@@ -134,6 +136,9 @@ public class Workers implements AutoCloseable {
 
   /** The event itself may fail, for example if the disk is full. The worker must go on then. */
   private static void reportFailure(Running failed, Throwable reason) {
+    if (reason instanceof QuorateException refusal && refusal.problem().code() == Code.Q1325) {
+      return; // another coordinator continues
+    }
     try {
       failed.worker.turnFailed(reason);
     } catch (RuntimeException e) {

@@ -10,21 +10,27 @@ import io.quorate.common.model.MemberConfig.TrustedAuthorities;
 import io.quorate.common.pki.CertificateRequest;
 import io.quorate.common.pki.Certificates;
 import io.quorate.common.pki.Credentials;
+import io.quorate.common.pki.KeyAlgorithm;
 import io.quorate.common.pki.Keys;
 import io.quorate.common.pki.Pem;
 import io.quorate.coordinator.apiv1.AccessView;
 import io.quorate.coordinator.etcd.EtcdAccess;
+import io.quorate.coordinator.etcd.StoreAccess;
 import io.quorate.coordinator.pki.Authorities;
+import io.quorate.coordinator.pki.ClusterAuthorities;
 import io.quorate.coordinator.pki.ClusterAuthorities.Kind;
 import io.quorate.coordinator.spec.ClusterSpec;
 import io.quorate.coordinator.store.Clusters.Cluster;
 import io.quorate.coordinator.store.Store;
+import java.security.KeyPair;
 import java.security.PublicKey;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Certifies the clients of a cluster, and the coordinator itself, which is one of them. */
 public final class ClientCertificates {
@@ -45,6 +51,43 @@ public final class ClientCertificates {
     Credentials own = authorities.cluster(cluster).own(store.authoritiesForClients(cluster));
     return new EtcdAccess.Tls(
         authoritiesOfMembers(cluster), Pem.encode(own.chain()), Keys.toPem(own.key()));
+  }
+
+  /**
+   * Returns how the coordinators reach a cluster that is their store. The certificate lasts as long
+   * as its authority: a coordinator cannot renew it without the store, however long it was switched
+   * off.
+   *
+   * @param previous is kept while its authority signs
+   */
+  public StoreAccess forStore(ClusterName name, Optional<EtcdAccess.Tls> previous) {
+    List<String> endpoints =
+        Stream.concat(
+                store.clusters().find(name).orElseThrow().spec().members().stream()
+                    .map(ClientCertificates::url),
+                store.hostConfigs().of(name).values().stream()
+                    .map(it -> it.document().endpoints().clientUrl()))
+            .distinct()
+            .sorted()
+            .toList();
+    int signer = store.authoritiesForClients(name).signer();
+    ClusterAuthorities own = authorities.cluster(name);
+    String trusted = authoritiesOfMembers(name);
+    Optional<EtcdAccess.Tls> kept =
+        previous.filter(
+            it -> own.signedClient(Certificates.fromPem(it.certificate()).getFirst(), signer));
+    if (kept.isPresent()) {
+      return new StoreAccess(
+          endpoints, kept.map(it -> new EtcdAccess.Tls(trusted, it.certificate(), it.key())));
+    }
+    KeyPair keys = Keys.generate(KeyAlgorithm.ECDSA_P256);
+    X509Certificate certificate =
+        own.client(
+            "quorate-coordinator", keys.getPublic(), ClusterSpec.Certificates.LONGEST, signer);
+    return new StoreAccess(
+        endpoints,
+        Optional.of(
+            new EtcdAccess.Tls(trusted, Pem.encode(certificate), Keys.toPem(keys.getPrivate()))));
   }
 
   private String authoritiesOfMembers(ClusterName cluster) {

@@ -269,22 +269,24 @@ public class ClusterService {
    */
   public Changed forget(String cluster, Caller by) {
     Cluster found = context.cluster(cluster);
-    return found.spec().isWatched() ? watched.forget(found) : handover.forget(found, by);
+    return found.spec().isWatched()
+        ? watched.forget(found)
+        : handover.forget(context.managedClusterExceptStore(cluster), by);
   }
 
   /** Gives all members certificates with the longest validity. */
   public Changed extendCertificates(String cluster, Caller by) {
-    return handover.extendCertificates(context.managedCluster(cluster), by);
+    return handover.extendCertificates(context.managedClusterExceptStore(cluster), by);
   }
 
   /** Returns what the owner needs to run the cluster without Quorate, with secret keys. */
   public Handover handover(String cluster, Caller by) {
-    return handover.handover(context.managedCluster(cluster), by);
+    return handover.handover(context.managedClusterExceptStore(cluster), by);
   }
 
   /** The caller has already confirmed the name. */
   public Changed delete(String cluster, Caller by) {
-    return changes.delete(context.managedCluster(cluster), by);
+    return changes.delete(context.managedClusterExceptStore(cluster), by);
   }
 
   public AccessView access(String cluster) {

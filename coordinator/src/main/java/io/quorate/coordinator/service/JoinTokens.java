@@ -10,7 +10,8 @@ import java.util.function.Supplier;
 /**
  * Creates tokens with which new hosts join, and the command that uses them.
  *
- * @param address of this coordinator; known only after it has started to listen
+ * @param address of all coordinators, separated by commas; known only after this one has started to
+ *     listen
  */
 public record JoinTokens(Enrolment enrolment, Authorities authorities, Supplier<String> address) {
   HostView.Token create(TokenTerms terms, String by) {

@@ -18,4 +18,5 @@ public record Services(
     ActivityService activity,
     OperatorService operators,
     CoordinatorService coordinator,
+    GroupService group,
     Audit audit) {}

@@ -223,7 +223,7 @@ public class SnapshotService {
 
   /** The caller has already confirmed the cluster's name. */
   public Changed restore(String cluster, Requests.Restore request, Caller by) {
-    return restores.restore(context.managedCluster(cluster), request, by);
+    return restores.restore(context.managedClusterExceptStore(cluster), request, by);
   }
 
   public SnapshotView.Recovery recovery(String cluster) {
@@ -232,6 +232,6 @@ public class SnapshotService {
 
   /** The caller has already confirmed the cluster's name. */
   public Changed recover(String cluster, Requests.Recover request, Caller by) {
-    return recoveries.recover(context.managedCluster(cluster), request, by);
+    return recoveries.recover(context.managedClusterExceptStore(cluster), request, by);
   }
 }

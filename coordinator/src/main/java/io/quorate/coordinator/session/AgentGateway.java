@@ -25,6 +25,7 @@ import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -44,6 +45,7 @@ public final class AgentGateway implements Agents, AutoCloseable {
   private final AgentCalls calls;
   private final EtcdTunnels tunnels;
   private final long ticker;
+  private volatile Supplier<String> coordinators = () -> "";
 
   /** Decides which hosts may join, and which certificates are accepted. */
   public record Admission(
@@ -120,7 +122,7 @@ public final class AgentGateway implements Agents, AutoCloseable {
   }
 
   private void tick() {
-    streams.tick();
+    streams.tick(coordinators.get());
     tunnels.endUnlessConnected(streams::isConnected);
     JoinRefusals refusals = admission.enrolment().refusals();
     if (refusals.isSummaryDue()) {
@@ -133,6 +135,11 @@ public final class AgentGateway implements Agents, AutoCloseable {
               false)
           .onFailure(failure -> log.error("refused joins could not be recorded", failure));
     }
+  }
+
+  /** Keeps the connected agents informed about the addresses of all coordinators. */
+  public void announce(Supplier<String> addresses) {
+    coordinators = addresses;
   }
 
   public boolean isConnected(HostName host) {
@@ -213,6 +220,14 @@ public final class AgentGateway implements Agents, AutoCloseable {
   /** Tells the host the reason and closes its stream. Does nothing if the host is not connected. */
   public void disconnect(HostName host, Problem problem) {
     streams.disconnect(host, problem);
+  }
+
+  /**
+   * Must be called before the server is closed. Vert.x fails if a stream is written while its
+   * connection closes.
+   */
+  public void abandonStreams() {
+    streams.abandon();
   }
 
   /**

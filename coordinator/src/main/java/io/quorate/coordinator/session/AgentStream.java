@@ -104,6 +104,7 @@ final class AgentStream {
   private long pinged;
   private long nonce;
   private boolean asksForRenewal;
+  private String coordinators = "";
 
   AgentStream(
       Parties parties, Outlet outlet, Listener listener, InstantSource clock, LongSupplier nanos) {
@@ -210,7 +211,11 @@ final class AgentStream {
       pinged = now;
       write(
           ToAgent.newBuilder()
-              .setPing(Ping.newBuilder().setNonce(++nonce).setRenewCertificate(asksForRenewal))
+              .setPing(
+                  Ping.newBuilder()
+                      .setNonce(++nonce)
+                      .setRenewCertificate(asksForRenewal)
+                      .setCoordinators(coordinators))
               .build());
     }
   }
@@ -230,6 +235,11 @@ final class AgentStream {
   /** While this is true, each ping asks the agent to renew its certificate. */
   void askForRenewal(boolean asks) {
     asksForRenewal = asks;
+  }
+
+  /** Each ping tells the agent these addresses. */
+  void announce(String addresses) {
+    coordinators = addresses;
   }
 
   void openTunnel(OpenTunnel wish) {

@@ -142,8 +142,12 @@ final class LiveStreams {
     }
   }
 
-  void tick() {
-    live.values().forEach(one -> one.context.runOnContext(v -> one.tick()));
+  void tick(String coordinators) {
+    live.values().forEach(one -> one.context.runOnContext(v -> one.tick(coordinators)));
+  }
+
+  void abandon() {
+    live.values().forEach(one -> one.context.runOnContext(v -> one.gone()));
   }
 
   void close() {
@@ -208,7 +212,8 @@ final class LiveStreams {
       stream.broken();
     }
 
-    void tick() {
+    void tick(String coordinators) {
+      stream.announce(coordinators);
       certificate.check(stream, clock.instant(), live.size());
       stream.tick();
     }

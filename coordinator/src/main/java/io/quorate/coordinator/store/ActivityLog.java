@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 
 /**
@@ -48,7 +49,7 @@ public final class ActivityLog {
   private final InMemoryRecords<Rollout> rollouts;
   private final OnDiskRecords<StepEntry> steps;
   private final OnDiskRecords<Event> events;
-  private long lastEvent;
+  private final AtomicLong lastEvent = new AtomicLong();
 
   public record Plan(
       String id, ClusterName cluster, String text, long basedOn, Instant at, String by) {}
@@ -130,7 +131,7 @@ public final class ActivityLog {
    * once, before any event is added.
    */
   void continueNumbers() {
-    lastEvent = events.last("", "", 1).stream().mapToLong(Event::id).findFirst().orElse(0);
+    lastEvent.set(events.last("", "", 1).stream().mapToLong(Event::id).findFirst().orElse(0));
   }
 
   List<InMemoryRecords<?>> held() {
@@ -262,11 +263,11 @@ public final class ActivityLog {
    * deletes up to 20 old ones. So most events need only one write.
    */
   void add(Change change, Event event) {
-    lastEvent++;
-    events.put(change, event.withId(lastEvent));
-    if (lastEvent % DELETED_AT_ONCE == 0) {
+    long id = lastEvent.incrementAndGet();
+    events.put(change, event.withId(id));
+    if (id % DELETED_AT_ONCE == 0) {
       events
-          .first("", NUMBER.formatted(Math.max(0, lastEvent - EVENTS_KEPT + 1)), DELETED_AT_ONCE)
+          .first("", NUMBER.formatted(Math.max(0, id - EVENTS_KEPT + 1)), DELETED_AT_ONCE)
           .forEach(old -> events.remove(change, old));
     }
   }
@@ -281,7 +282,8 @@ public final class ActivityLog {
     String before = "";
     List<Event> page;
     do {
-      page = events.last(from, before, PAGE);
+      long end = before.isEmpty() ? lastEvent.get() : number(before);
+      page = events.last(from, NUMBER.formatted(Math.max(0, end - 2 * PAGE)), before, PAGE);
       page.stream()
           .filter(event -> cluster.isEmpty() || event.cluster().equals(cluster))
           .limit(limit - found.size())

@@ -151,6 +151,7 @@ public final class Audit {
    * whether records at the end were deleted.
    */
   public Optional<Entry> head() {
-    return entries.last("", "", 1).stream().findFirst();
+    String newest = changes.read(() -> head).map(KIND.id()).orElse("");
+    return entries.last("", newest, "", 1).stream().findFirst();
   }
 }

@@ -1,13 +1,14 @@
 package io.quorate.coordinator.store;
 
+import io.quorate.common.model.ClusterName;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
 /**
- * Stores texts under keys, each with a version. Quorate needs nothing else from a database. At
- * present it uses SQLite. The limits are those of etcd, so that etcd could be used instead.
+ * Stores texts under keys, each with a version. Quorate needs nothing else from a database. It uses
+ * SQLite or etcd. The limits are those of etcd, so that the state can move between them.
  *
  * <p>Every method blocks, and can be called from any thread.
  */
@@ -57,6 +58,11 @@ public interface DocumentStore extends AutoCloseable {
    * @return the version that all written documents have now
    */
   long commit(List<Write> writes, Map<String, Long> expectedVersions);
+
+  /** The cluster that holds these documents, if Quorate manages it. */
+  default Optional<ClusterName> cluster() {
+    return Optional.empty();
+  }
 
   @Override
   void close();

@@ -30,6 +30,15 @@ record OnDiskRecords<T extends Record>(
     return read(changes.documents().last(kind.begin() + from, end(before), limit));
   }
 
+  /**
+   * Like {@link #last}, but first looks only at the ids from {@code likelyFrom} on. etcd is slow to
+   * find the end of a long range.
+   */
+  List<T> last(String from, String likelyFrom, String before, int limit) {
+    List<T> found = likelyFrom.compareTo(from) > 0 ? last(likelyFrom, before, limit) : List.of();
+    return found.size() == limit ? found : last(from, before, limit);
+  }
+
   private String end(String before) {
     return before.isEmpty() ? kind.end() : kind.begin() + before;
   }

@@ -39,7 +39,7 @@ import java.util.function.Function;
  * unknown fields, missing fields and values of another type. Only an {@code Optional} may be
  * missing, so that a new version of Quorate can add one to a record.
  */
-final class RecordJson {
+public final class RecordJson {
   /**
    * Interfaces that several types of records implement. In the JSON of these records, the field
    * {@code kind} names the type.
@@ -51,7 +51,7 @@ final class RecordJson {
 
   private RecordJson() {}
 
-  static String write(Object record) {
+  public static String write(Object record) {
     try {
       return MAPPER.writeValueAsString(record);
     } catch (JsonProcessingException e) {
@@ -62,7 +62,7 @@ final class RecordJson {
   /**
    * Throws an {@link IllegalArgumentException} if the text is not exactly a record of this type.
    */
-  static <T> T read(String text, Class<T> type) {
+  public static <T> T read(String text, Class<T> type) {
     try {
       T record = MAPPER.readValue(text, type);
       if (record == null) {

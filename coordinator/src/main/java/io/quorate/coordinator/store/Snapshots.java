@@ -129,4 +129,9 @@ public final class Snapshots {
           return id;
         });
   }
+
+  /** Also the snapshots of clusters that were deleted or forgotten. */
+  public List<Snapshot> all() {
+    return snapshots.all();
+  }
 }

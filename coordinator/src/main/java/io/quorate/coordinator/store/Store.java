@@ -13,6 +13,7 @@ import io.quorate.coordinator.plan.Intent;
 import io.quorate.coordinator.store.Clusters.Cluster;
 import io.quorate.coordinator.store.SetAside.Note;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -46,12 +47,21 @@ public class Store implements AutoCloseable {
    * Is used if the real number of restorations cannot be read. It is higher than the real number of
    * any store.
    */
-  private static final long MANY = 64;
+  private static final long MANY = 1024;
+
+  /**
+   * For restores, the epoch also grows with the time: by a typical step every two seconds, for 68
+   * years.
+   */
+  private static final long PER_SECOND = LARGEST_STEP / 4;
+
+  private static final Instant FIRST_SECOND = Instant.parse("2026-01-01T00:00:00Z");
 
   private static final SecureRandom RANDOM = new SecureRandom();
   private static final Kind<State> STATE = new Kind<>("coordinator", State.class, State::id);
 
   private final LongSupplier epochStep;
+  private final InstantSource clock;
   private final StoreChanges changes;
   private final InMemoryRecords<State> state;
   private final ActivityLog activity;
@@ -87,6 +97,7 @@ public class Store implements AutoCloseable {
    */
   public Store(DocumentStore documents, InstantSource clock, LongSupplier epochStep) {
     this.epochStep = epochStep;
+    this.clock = clock;
     this.changes = new StoreChanges(documents);
     this.state = new InMemoryRecords<>(changes, STATE);
     this.activity = new ActivityLog(changes);
@@ -167,10 +178,26 @@ public class Store implements AutoCloseable {
     setAside.settle();
     changes.make(
         change -> {
-          State raised = new State(state().epoch() + LEAP, state().restorations() + 1);
+          // If the same backup is restored twice, only the time tells which one is the later.
+          long seconds =
+              Math.clamp(
+                  Duration.between(FIRST_SECOND, clock.instant()).toSeconds(),
+                  0,
+                  Integer.MAX_VALUE);
+          long byTime = state().restorations() * LEAP + seconds * PER_SECOND;
+          State raised =
+              new State(Math.max(state().epoch(), byTime) + LEAP, state().restorations() + 1);
           state.put(change, raised);
           return raised;
         });
+  }
+
+  /**
+   * True if this store is in that cluster. Then no coordinator works while the cluster has no
+   * quorum.
+   */
+  public boolean isIn(ClusterName cluster) {
+    return changes.documents().cluster().equals(Optional.of(cluster));
   }
 
   public Hosts hosts() {

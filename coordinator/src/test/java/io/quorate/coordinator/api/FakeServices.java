@@ -13,15 +13,18 @@ import io.quorate.coordinator.apiv1.PlanView;
 import io.quorate.coordinator.apiv1.Requests;
 import io.quorate.coordinator.apiv1.RolloutView;
 import io.quorate.coordinator.apiv1.SnapshotView;
+import io.quorate.coordinator.etcd.MemoryKeys;
 import io.quorate.coordinator.pki.Authorities;
 import io.quorate.coordinator.pki.Caller;
 import io.quorate.coordinator.service.ActivityService;
 import io.quorate.coordinator.service.ClusterService;
+import io.quorate.coordinator.service.GroupService;
 import io.quorate.coordinator.service.MemberService;
 import io.quorate.coordinator.service.RolloutService;
 import io.quorate.coordinator.service.Services;
 import io.quorate.coordinator.service.SnapshotService;
 import io.quorate.coordinator.store.Audit;
+import io.quorate.coordinator.store.etcd.TestTerms;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -73,6 +76,11 @@ public final class FakeServices {
         new Activity(),
         operators,
         new FakeCoordinator(told),
+        new GroupService(
+            () -> "c1.example:7443",
+            "0.1-test",
+            Optional.of(TestTerms.first(new MemoryKeys(() -> 0), "c1.example:7443")),
+            () -> 0),
         audit);
   }
 

@@ -48,6 +48,7 @@ class RolesTest {
           Map.entry(Requests.Salvage.class, "{\"host\":\"node-1\",\"data\":\"/data\"}"),
           Map.entry(Requests.Token.class, "{}"),
           Map.entry(Requests.RemoveAuthorities.class, "{}"),
+          Map.entry(Requests.CoordinatorAddress.class, "{\"address\":\"c2.example:7443\"}"),
           Map.entry(Requests.FindClusters.class, "{\"hosts\":[\"node-1\"]}"),
           Map.entry(Requests.FindCertificates.class, "{\"hosts\":[\"node-1\"]}"),
           Map.entry(Requests.ReplaceCertificates.class, "{\"unit\":\"etcd.service\"}"),

@@ -7,6 +7,8 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.zip.GZIPOutputStream;
@@ -15,7 +17,7 @@ import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
 import org.apache.commons.compress.archivers.tar.TarConstants;
 
 /** Archives, good and hostile. */
-final class ReleaseArchives {
+public final class ReleaseArchives {
   static final String DIRECTORY = "etcd-v3.5.99-linux-amd64";
 
   private record Item(TarArchiveEntry entry, ByteBuffer content) {}
@@ -111,5 +113,9 @@ final class ReleaseArchives {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  public static Path smallRelease(Path folder) throws IOException {
+    return Files.write(folder.resolve(DIRECTORY + ".tar.gz"), release().bytes());
   }
 }

@@ -12,6 +12,8 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -91,5 +93,29 @@ public abstract class DocumentStoreContract {
     assertTrue(DocumentStore.fits(Collections.nCopies(100, put("a", "☃".repeat(3400)))));
     assertTrue(!DocumentStore.fits(Collections.nCopies(101, delete("a"))));
     assertTrue(!DocumentStore.fits(List.of(put("a", "☃".repeat(350_000)))));
+  }
+
+  @Test
+  void theEndOfALongRangeIsFound() {
+    List<String> all = IntStream.range(0, 2500).mapToObj("a/%012d"::formatted).toList();
+    for (int from = 0; from < all.size(); from += 100) {
+      documents.commit(
+          all.subList(from, from + 100).stream().map(key -> put(key, "")).toList(), Map.of());
+    }
+    assertEquals(all, keys(documents.first("a/", "a0", Integer.MAX_VALUE)));
+    assertEquals(List.of(all.getLast()), keys(documents.last("a/", "a0", 1)));
+    assertEquals(
+        all.subList(1851, 2101).reversed(), keys(documents.last(all.get(7), all.get(2101), 250)));
+  }
+
+  @Test
+  void theLargestCommitIsAccepted() {
+    List<Write> writes =
+        IntStream.range(100, 200)
+            .mapToObj(i -> put("k".repeat(197) + i, "x".repeat(10_285)))
+            .toList();
+    assertTrue(DocumentStore.fits(writes));
+    documents.commit(writes, writes.stream().collect(Collectors.toMap(Write::key, write -> 0L)));
+    assertEquals(100, documents.first("", "~", 200).size());
   }
 }

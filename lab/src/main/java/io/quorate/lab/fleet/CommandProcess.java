@@ -56,6 +56,7 @@ public final class CommandProcess implements AutoCloseable {
     };
     ProcessBuilder builder = place.apply(command);
     builder.environment().put("QUORATE_CONTEXT_FILE", contexts.toString());
+    builder.environment().put("XDG_CACHE_HOME", contexts.resolveSibling("cache").toString());
     builder.redirectError(ProcessBuilder.Redirect.INHERIT);
     try {
       return new CommandProcess(builder.start());

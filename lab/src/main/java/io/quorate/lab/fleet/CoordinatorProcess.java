@@ -6,6 +6,8 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -146,7 +148,15 @@ public final class CoordinatorProcess {
    * coordinator is started again.
    */
   public CommandOutcome declareRestored() {
-    return lab.run(Await.PATIENCE, program, "restored", "--data", data().toString());
+    return run("restored");
+  }
+
+  /** Runs a command of {@code quorate-coordinator} with the settings of this coordinator. */
+  public CommandOutcome run(String... words) {
+    List<String> command = new ArrayList<>(List.of(program));
+    command.addAll(List.of(words));
+    command.addAll(List.of("--data", data().toString(), "--listen", LabFleet.ADDRESS));
+    return lab.run(Await.PATIENCE, command.toArray(String[]::new));
   }
 
   /** Replaces the data of the stopped coordinator by a copy from {@link #copyData}. */

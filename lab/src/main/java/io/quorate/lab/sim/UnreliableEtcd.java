@@ -34,6 +34,29 @@ final class UnreliableEtcd implements EtcdAdmin {
     return world.plant().blindToMembers() ? FalsifiedViews.well(view, now) : view;
   }
 
+  /**
+   * The coordinator may freeze just before it sends the call. It wakes up long after another one
+   * has taken over.
+   */
+  private <T> EtcdResult<T> ofMembership(Supplier<EtcdResult<T>> call) {
+    if (!world.happens(15 * world.weather().coordinatorCrash())) {
+      return shaken(call);
+    }
+    world.say("the coordinator freezes with a prepared call");
+    world
+        .time()
+        .after(
+            Duration.ofMillis(world.random().nextInt(2000 << world.random().nextInt(7))),
+            () -> {
+              boolean hadQuorum = world.etcd().everyClusterCommits();
+              world.say("the call of the frozen coordinator arrives: " + call.get());
+              if (hadQuorum && !world.etcd().everyClusterCommits()) {
+                world.checks().found("the call of a frozen coordinator costs the quorum");
+              }
+            });
+    throw new CrashInjector.Killed();
+  }
+
   private <T> EtcdResult<T> shaken(Supplier<EtcdResult<T>> call) {
     world.takeTime(Duration.ofMillis(1 + world.random().nextInt(20)));
     if (world.happens(world.weather().lostAnswer() / 3)) {
@@ -51,17 +74,17 @@ final class UnreliableEtcd implements EtcdAdmin {
 
   @Override
   public EtcdResult<Long> addLearner(EtcdAccess access, String peerUrl) {
-    return shaken(() -> etcd.addLearner(access, peerUrl));
+    return ofMembership(() -> etcd.addLearner(access, peerUrl));
   }
 
   @Override
   public EtcdResult<Nothing> promote(EtcdAccess access, long id) {
-    return shaken(() -> etcd.promote(access, id));
+    return ofMembership(() -> etcd.promote(access, id));
   }
 
   @Override
   public EtcdResult<Nothing> removeMember(EtcdAccess access, long id) {
-    return shaken(
+    return ofMembership(
         () -> {
           EtcdResult<Nothing> result = etcd.removeMember(access, id);
           world.checks().afterRemoval(result.ok());
@@ -71,7 +94,7 @@ final class UnreliableEtcd implements EtcdAdmin {
 
   @Override
   public EtcdResult<Nothing> updatePeerUrl(EtcdAccess access, long id, String peerUrl) {
-    return shaken(() -> etcd.updatePeerUrl(access, id, peerUrl));
+    return ofMembership(() -> etcd.updatePeerUrl(access, id, peerUrl));
   }
 
   @Override

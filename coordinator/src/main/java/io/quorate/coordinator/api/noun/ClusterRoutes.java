@@ -13,6 +13,7 @@ import io.quorate.coordinator.apiv1.Requests;
 import io.quorate.coordinator.pki.Role;
 import io.quorate.coordinator.service.ClusterService;
 import io.quorate.coordinator.service.CoordinatorService;
+import io.quorate.coordinator.service.GroupService;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -25,13 +26,14 @@ import java.util.stream.Stream;
 public final class ClusterRoutes {
   private ClusterRoutes() {}
 
-  public static List<Route> of(ClusterService clusters, CoordinatorService coordinator) {
+  public static List<Route> of(
+      ClusterService clusters, CoordinatorService coordinator, GroupService group) {
     return List.of(
         Route.get("/v1/clusters")
             .role(Role.VIEWER)
             .summary("How all clusters are, worst first")
             .gives(ClusterStatus.All.class)
-            .answers(ask -> Answer.of(all(clusters, coordinator))),
+            .answers(ask -> Answer.of(all(clusters, coordinator, group))),
         Route.get("/v1/clusters/{cluster}")
             .role(Role.VIEWER)
             .summary("How one cluster is, with its members")
@@ -116,9 +118,12 @@ public final class ClusterRoutes {
     return seconds.map(Duration::ofSeconds);
   }
 
-  private static ClusterStatus.All all(ClusterService clusters, CoordinatorService coordinator) {
+  private static ClusterStatus.All all(
+      ClusterService clusters, CoordinatorService coordinator, GroupService group) {
     return new ClusterStatus.All(
         clusters.all(),
-        Stream.concat(clusters.findings().stream(), coordinator.findings().stream()).toList());
+        Stream.of(clusters.findings(), coordinator.findings(), group.list().findings())
+            .flatMap(List::stream)
+            .toList());
   }
 }

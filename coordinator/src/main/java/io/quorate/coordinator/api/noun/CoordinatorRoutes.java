@@ -3,19 +3,29 @@ package io.quorate.coordinator.api.noun;
 import io.quorate.coordinator.api.route.Answer;
 import io.quorate.coordinator.api.route.Route;
 import io.quorate.coordinator.apiv1.AuthoritiesView;
+import io.quorate.coordinator.apiv1.CoordinatorsView;
 import io.quorate.coordinator.apiv1.Requests;
 import io.quorate.coordinator.pki.Role;
 import io.quorate.coordinator.service.CoordinatorService;
+import io.quorate.coordinator.service.GroupService;
 import java.util.List;
+import java.util.function.Function;
 
-/** The routes for the coordinator's own certificate authorities. */
+/** The routes for the coordinators and their own certificate authorities. */
 public final class CoordinatorRoutes {
   private static final String PATH = "/v1/coordinator/authorities";
 
   private CoordinatorRoutes() {}
 
-  public static List<Route> of(CoordinatorService service) {
+  public static List<Route> of(CoordinatorService service, GroupService group) {
     return List.of(
+        Route.get("/v1/coordinators")
+            .role(Role.VIEWER)
+            .summary("All coordinators, and which one is active")
+            .gives(CoordinatorsView.class)
+            .answers(ask -> Answer.of(group.list())),
+        change("add", "Allow another coordinator to use the store", group::add),
+        change("remove", "Remove a coordinator that is not active", group::remove),
         Route.get(PATH)
             .role(Role.ADMIN)
             .summary(
@@ -50,5 +60,17 @@ public final class CoordinatorRoutes {
 
   private static Answer changed(AuthoritiesView view) {
     return Answer.of(view, "set %d signs; the pin is %s".formatted(view.number(), view.pin()));
+  }
+
+  private static Route change(
+      String verb, String summary, Function<String, CoordinatorsView> change) {
+    return Route.post("/v1/coordinators/" + verb)
+        .role(Role.ADMIN)
+        .audited("coordinator " + verb)
+        .summary(summary)
+        .takes(Requests.CoordinatorAddress.class)
+        .gives(CoordinatorsView.class)
+        .answers(
+            ask -> Answer.of(change.apply(ask.body(Requests.CoordinatorAddress.class).address())));
   }
 }

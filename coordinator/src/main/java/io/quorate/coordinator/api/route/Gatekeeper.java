@@ -151,6 +151,8 @@ public final class Gatekeeper {
   private void write(Caller caller, String what, String subject, String outcome, String detail) {
     try {
       audit.append(clock.instant(), caller.name(), what, cut(subject), outcome, cut(detail));
+    } catch (QuorateException explained) {
+      throw explained;
     } catch (RuntimeException e) {
       throw new QuorateException(
           Problem.of(Code.Q1310, "the audit trail cannot be written")

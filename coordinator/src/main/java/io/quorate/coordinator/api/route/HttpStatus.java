@@ -22,7 +22,7 @@ public final class HttpStatus {
       case Q1304, Q1305, Q1307, Q1104, Q1211, Q1213 -> 409;
       case Q1306, Q1312, Q1210, Q1101, Q1102, Q1105 -> 400;
       case Q1308 -> 500;
-      case Q1310, Q1311, Q1315 -> BUSY;
+      case Q1310, Q1311, Q1315, Q1325 -> BUSY;
       default -> code.name().startsWith("Q10") ? 400 : 422;
     };
   }

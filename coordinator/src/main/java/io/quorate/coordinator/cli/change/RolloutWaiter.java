@@ -115,11 +115,10 @@ public final class RolloutWaiter {
         if (view.state().hasStopped()) {
           return view;
         }
-      } catch (QuorateException e) {
+      } catch (QuorateException | ReportedError e) {
         Instant now = session.clock().instant();
         away = away.isPresent() ? away : Optional.of(now);
-        if (e.problem().code() != Code.Q1401
-            || Duration.between(away.get(), now).compareTo(ABSENCE) > 0) {
+        if (!isAbsence(e) || Duration.between(away.get(), now).compareTo(ABSENCE) > 0) {
           throw e;
         }
         progress.absent();
@@ -127,6 +126,12 @@ public final class RolloutWaiter {
       outOfTime(cluster, rollout, started);
       pause();
     }
+  }
+
+  private static boolean isAbsence(RuntimeException failure) {
+    return (failure instanceof QuorateException own && own.problem().code() == Code.Q1401)
+        || (failure instanceof ReportedError reported
+            && reported.error().code().equals(Code.Q1325.name()));
   }
 
   private void outOfTime(String cluster, long rollout, Instant started) {

@@ -6,6 +6,7 @@ import io.quorate.common.error.QuorateException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -56,6 +57,18 @@ public final class ContextResolver {
     return variable("QUORATE_CONTEXT_FILE")
         .map(Path::of)
         .orElseGet(() -> Path.of(configuration, "quorate", "contexts.yaml"));
+  }
+
+  /** Returns the file for the addresses that the coordinators of this context have sent. */
+  public Optional<Path> cacheFile(ServerContext context) {
+    String name =
+        "coordinators-"
+            + Integer.toHexString(
+                Objects.hash(context.address(), context.ca().toAbsolutePath().toString()));
+    return variable("XDG_CACHE_HOME")
+        .map(Path::of)
+        .or(() -> variable("HOME").map(home -> Path.of(home, ".cache")))
+        .map(cache -> cache.resolve("quorate").resolve(name));
   }
 
   public ServerContext resolve(Optional<String> wanted) {

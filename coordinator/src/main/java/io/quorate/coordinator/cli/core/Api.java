@@ -6,6 +6,7 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.coordinator.apiv1.ErrorView;
 import io.quorate.coordinator.apiv1.codec.ApiJson;
 import io.quorate.coordinator.apiv1.codec.Records;
+import io.quorate.coordinator.cli.http.ActiveCoordinator;
 import io.quorate.coordinator.cli.http.HttpsClient;
 import io.quorate.coordinator.cli.http.Reply;
 import java.net.URLEncoder;
@@ -19,10 +20,10 @@ public final class Api implements AutoCloseable {
   /** Such a path would ask for something else: the list of all clusters, for example. */
   private static final Pattern EMPTY_NAME = Pattern.compile("//|/\\?|/$");
 
-  private final HttpsClient client;
+  private final ActiveCoordinator client;
   private final Duration deadline;
 
-  Api(HttpsClient client, Duration deadline) {
+  Api(ActiveCoordinator client, Duration deadline) {
     this.client = client;
     this.deadline = deadline;
   }
@@ -51,7 +52,10 @@ public final class Api implements AutoCloseable {
   /** Sends a POST request that changes nothing, for a question that needs a body. */
   public <T extends Record> T ask(String path, Record body, Class<T> type) {
     String json = ApiJson.compact(Records.tree(body));
-    return view(accepted(client.ask(path, HttpsClient.Body.json(json), deadline)), type);
+    return view(
+        accepted(
+            client.send(one -> one.ask(path, HttpsClient.Body.json(json), deadline), deadline)),
+        type);
   }
 
   public <T extends Record> T post(String path, Class<T> type) {
@@ -81,7 +85,7 @@ public final class Api implements AutoCloseable {
           .withRemedy("in a script, check the variable that contains the name")
           .asException();
     }
-    return accepted(client.send(method, path, body, deadline));
+    return accepted(client.send(one -> one.send(method, path, body, deadline), deadline));
   }
 
   private static Reply accepted(Reply reply) {

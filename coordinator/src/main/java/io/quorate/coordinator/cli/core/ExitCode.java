@@ -36,7 +36,7 @@ public enum ExitCode {
    */
   public static ExitCode of(String code) {
     return switch (code) {
-      case "Q1401", "Q1402", "Q1205" -> UNREACHABLE;
+      case "Q1401", "Q1402", "Q1205", "Q1325" -> UNREACHABLE;
       case "Q1302" -> NOT_ALLOWED;
       case "Q1304", "Q1305", "Q1307" -> CONFLICT;
       case "Q1313" -> PREFLIGHT;

@@ -8,8 +8,8 @@ import io.quorate.common.pki.Keys;
 import io.quorate.coordinator.apiv1.ErrorView;
 import io.quorate.coordinator.cli.context.ContextResolver;
 import io.quorate.coordinator.cli.context.ServerContext;
-import io.quorate.coordinator.cli.http.Address;
-import io.quorate.coordinator.cli.http.HttpsClient;
+import io.quorate.coordinator.cli.http.ActiveCoordinator;
+import io.quorate.coordinator.cli.http.KnownCoordinators;
 import io.quorate.coordinator.cli.http.Tls;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -82,7 +82,11 @@ public final class Session implements AutoCloseable {
       return existing;
     }
     ServerContext context = context();
-    HttpsClient client = new HttpsClient(Address.parse(context.address()), tls(context));
+    ActiveCoordinator client =
+        new ActiveCoordinator(
+            new KnownCoordinators(context.address(), contexts().cacheFile(context)),
+            tls(context),
+            this::say);
     Api made = new Api(client, globals.requestTimeout());
     api = made;
     return made;

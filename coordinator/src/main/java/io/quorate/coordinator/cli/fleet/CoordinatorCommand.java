@@ -6,6 +6,7 @@ import io.quorate.common.error.QuorateException;
 import io.quorate.coordinator.apiv1.AuthoritiesView;
 import io.quorate.coordinator.apiv1.AuthoritiesView.Client;
 import io.quorate.coordinator.apiv1.AuthoritiesView.Phase;
+import io.quorate.coordinator.apiv1.CoordinatorsView;
 import io.quorate.coordinator.apiv1.Requests;
 import io.quorate.coordinator.cli.core.Confirmation;
 import io.quorate.coordinator.cli.core.ExitCode;
@@ -13,16 +14,23 @@ import io.quorate.coordinator.cli.core.PollDelay;
 import io.quorate.coordinator.cli.core.ReportedError;
 import io.quorate.coordinator.cli.core.Session;
 import io.quorate.coordinator.cli.screen.AuthoritiesScreen;
+import io.quorate.coordinator.cli.screen.ErrorScreen;
+import io.quorate.coordinator.cli.screen.ScreenText;
+import io.quorate.coordinator.cli.screen.Table;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
-@Command(name = "coordinator", description = "Show or replace the coordinator's own authorities")
+@Command(
+    name = "coordinator",
+    description = "List, add and remove coordinators, and replace their authorities")
 public final class CoordinatorCommand {
   private static final String PATH = "/v1/coordinator/authorities";
   private static final Duration TIMEOUT = Duration.ofMinutes(3);
@@ -31,6 +39,74 @@ public final class CoordinatorCommand {
 
   public CoordinatorCommand(Session session) {
     this.session = session;
+  }
+
+  @Command(name = "list", description = "List the coordinators, and which one is active")
+  int list() {
+    return showAll(session.api().get("/v1/coordinators", CoordinatorsView.class));
+  }
+
+  @Command(name = "add", description = "Allow another coordinator to use the store in etcd")
+  int add(@Parameters(paramLabel = "HOST:PORT") String address) {
+    int exit = change("add", address);
+    session.say(
+        "Copy store.json and store.key from the data directory of a coordinator to the new one.");
+    session.say(
+        "Then start it with the settings 'store: etcd' and 'advertise: %s'.".formatted(address));
+    return exit;
+  }
+
+  @Command(name = "remove", description = "Remove a coordinator that is not active")
+  int remove(
+      @Parameters(paramLabel = "HOST:PORT") String address,
+      @Option(
+              names = {"-y", "--yes"},
+              description = "do not ask")
+          boolean yes) {
+    if (!new Confirmation(session.terminal())
+        .ordinary("Remove the coordinator %s?".formatted(address), yes)) {
+      return ExitCode.FAILED.number();
+    }
+    int exit = change("remove", address);
+    session.say("Its machine still has the key of the store. Delete its data directory.");
+    return exit;
+  }
+
+  private int change(String verb, String address) {
+    return showAll(
+        session
+            .api()
+            .post(
+                "/v1/coordinators/" + verb,
+                new Requests.CoordinatorAddress(address),
+                CoordinatorsView.class));
+  }
+
+  private int showAll(CoordinatorsView view) {
+    session
+        .output()
+        .list(
+            view,
+            view.coordinators(),
+            CoordinatorsView.Instance::address,
+            paper -> draw(paper, view));
+    return ExitCode.DONE.number();
+  }
+
+  private static void draw(ScreenText paper, CoordinatorsView view) {
+    Table table = Table.of("COORDINATOR", "STATE", "VERSION");
+    view.coordinators()
+        .forEach(
+            each ->
+                table
+                    .cell(each.address())
+                    .cell(each.state().name().toLowerCase(Locale.ROOT))
+                    .cell(each.version().orElse("-"))
+                    .end());
+    table.draw(paper);
+    paper.line(
+        "store: " + view.store() + view.storeCluster().map(name -> ", cluster " + name).orElse(""));
+    view.findings().forEach(finding -> paper.line(ErrorScreen.finding(paper, finding)));
   }
 
   @Command(

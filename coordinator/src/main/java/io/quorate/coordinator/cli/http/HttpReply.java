@@ -1,5 +1,6 @@
 package io.quorate.coordinator.cli.http;
 
+import io.quorate.common.model.CoordinatorAddresses;
 import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -15,7 +16,8 @@ import java.util.Map;
  *
  * @param keep true if the connection can be used for another request
  */
-record HttpReply(int status, String body, boolean keep) {
+record HttpReply(int status, String body, boolean keep, String coordinators) {
+
   private static final int LONGEST_LINE = 16 * 1024;
   private static final int LARGEST_BODY = 64 * 1024 * 1024;
 
@@ -30,21 +32,22 @@ record HttpReply(int status, String body, boolean keep) {
     if (status == 100) {
       return read(in);
     }
+    String coordinators = headers.getOrDefault(CoordinatorAddresses.HEADER, "");
     boolean keep = !headers.getOrDefault("connection", "").equalsIgnoreCase("close");
     if (headers.getOrDefault("transfer-encoding", "").equalsIgnoreCase("chunked")) {
-      return new HttpReply(status, chunks(in), keep);
+      return new HttpReply(status, chunks(in), keep, coordinators);
     }
     String length = headers.get("content-length");
     if (length != null) {
       ByteArrayOutputStream body = new ByteArrayOutputStream();
       copy(in, body, number(length, 10));
-      return new HttpReply(status, body.toString(StandardCharsets.UTF_8), keep);
+      return new HttpReply(status, body.toString(StandardCharsets.UTF_8), keep, coordinators);
     }
     if (status == 204 || status == 304) {
-      return new HttpReply(status, "", keep);
+      return new HttpReply(status, "", keep, coordinators);
     }
     byte[] rest = in.readNBytes(LARGEST_BODY);
-    return new HttpReply(status, new String(rest, StandardCharsets.UTF_8), false);
+    return new HttpReply(status, new String(rest, StandardCharsets.UTF_8), false, coordinators);
   }
 
   private static Map<String, String> headers(InputStream in) throws IOException {

@@ -105,8 +105,8 @@ public final class HttpsClient implements AutoCloseable {
   }
 
   /**
-   * True if the client has begun to send a request that may change something, also if that request
-   * has failed.
+   * True if the client has begun to send its last request and that may change something, also if
+   * that request has failed.
    */
   public boolean mayHaveChanged() {
     return changing;
@@ -119,10 +119,11 @@ public final class HttpsClient implements AutoCloseable {
       close();
     }
     boolean fresh = open == null;
+    changing = false;
     try {
       SSLSocket socket = connection(deadline);
       socket.setSoTimeout((int) deadline.toMillis());
-      changing |= request.changes();
+      changing = request.changes();
       return exchange(socket, request);
     } catch (IOException e) {
       close();
@@ -151,13 +152,13 @@ public final class HttpsClient implements AutoCloseable {
       close();
     }
     lastUsed = System.nanoTime();
-    return new Reply(reply.status(), reply.body());
+    return new Reply(reply.status(), reply.body(), reply.coordinators());
   }
 
   private static Reply early(InputStream input, IOException failure) throws IOException {
     try {
       HttpReply reply = HttpReply.read(input);
-      return new Reply(reply.status(), reply.body());
+      return new Reply(reply.status(), reply.body(), reply.coordinators());
     } catch (IOException e) {
       failure.addSuppressed(e);
       throw failure;

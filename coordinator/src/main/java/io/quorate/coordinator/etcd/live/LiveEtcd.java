@@ -20,6 +20,10 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Observes and changes real etcd clusters.
@@ -33,6 +37,9 @@ import java.util.function.Predicate;
  * </ul>
  */
 public final class LiveEtcd implements EtcdAdmin {
+  private static final Logger LOG = LoggerFactory.getLogger(LiveEtcd.class);
+
+  private final Supplier<Optional<String>> objection;
   private final EtcdChannels connections;
   private final MemberPoller poller;
   private final Authentication authentication;
@@ -43,6 +50,15 @@ public final class LiveEtcd implements EtcdAdmin {
    * @param vertx is not closed by this object
    */
   public LiveEtcd(Vertx vertx, Deadlines deadlines) {
+    this(vertx, deadlines, Optional::empty);
+  }
+
+  /**
+   * @param objection is asked just before a change is sent, and says why this coordinator may not
+   *     send it
+   */
+  public LiveEtcd(Vertx vertx, Deadlines deadlines, Supplier<Optional<String>> objection) {
+    this.objection = objection;
     this.connections = new EtcdChannels(vertx);
     this.poller = new MemberPoller(connections);
     this.authentication = new Authentication(connections);
@@ -220,6 +236,10 @@ public final class LiveEtcd implements EtcdAdmin {
 
   private <T> EtcdResult<T> onMember(
       EtcdAccess access, EtcdAccess.Target target, Request<T> request) {
+    Optional<String> reason = objection.get();
+    if (reason.isPresent()) {
+      return new Refused<>(EtcdRefusal.OTHER, reason.get());
+    }
     try {
       return new Ok<>(request.send(connections.of(access, target)));
     } catch (CallFailed e) {
@@ -239,5 +259,22 @@ public final class LiveEtcd implements EtcdAdmin {
             Comparator.comparing((EtcdAnswer answer) -> preferred.test(answer))
                 .thenComparing(EtcdAnswer::leads)
                 .thenComparing(answer -> answer.status().getLeader() != 0));
+  }
+
+  /**
+   * Vert.x throws if a member of a cluster answers a request after its deadline. The request has
+   * failed already, so the late answer is not an error.
+   */
+  public static void logUnhandled(Throwable failure) {
+    boolean isLateAnswer =
+        failure instanceof IllegalStateException
+            && Stream.of(failure.getStackTrace())
+                .limit(3)
+                .anyMatch(frame -> frame.getClassName().endsWith(".HttpClientRequestImpl"));
+    if (isLateAnswer) {
+      LOG.debug("an answer came after its deadline", failure);
+    } else {
+      LOG.error("unexpected error; please report it", failure);
+    }
   }
 }

@@ -39,6 +39,7 @@ import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonObject;
 import io.vertx.core.net.SocketAddress;
 import io.vertx.grpc.client.GrpcClient;
+import io.vertx.grpc.client.GrpcClientOptions;
 import io.vertx.grpc.client.GrpcClientResponse;
 import io.vertx.grpc.common.GrpcMessageDecoder;
 import io.vertx.grpc.common.GrpcMessageEncoder;
@@ -71,6 +72,10 @@ final class MemberConnection implements AutoCloseable {
   private static final int SILENT_LOCAL_SECONDS = 60;
 
   private static final int BULK_WINDOW = 2 << 20;
+
+  /** Enough for 100 documents of the largest size. */
+  private static final int LARGEST_PAGE = 150 << 20;
+
   private static final ServiceMethod<StatusResponse, StatusRequest> STATUS =
       method("Maintenance", "Status", StatusResponse.getDefaultInstance());
   private static final ServiceMethod<SnapshotResponse, SnapshotRequest> SNAPSHOT =
@@ -95,7 +100,7 @@ final class MemberConnection implements AutoCloseable {
       method("Maintenance", "MoveLeader", OnlyHeader.getDefaultInstance());
   private static final ServiceMethod<AuthenticateResponse, AuthenticateRequest> AUTHENTICATE =
       method("Auth", "Authenticate", AuthenticateResponse.getDefaultInstance());
-  private static final ServiceMethod<RangeResponse, RangeRequest> RANGE =
+  static final ServiceMethod<RangeResponse, RangeRequest> RANGE =
       method("KV", "Range", RangeResponse.getDefaultInstance());
 
   /** The key that etcd's own health check reads. It need not exist. */
@@ -115,7 +120,8 @@ final class MemberConnection implements AutoCloseable {
         tls,
         options()
             .setReadIdleTimeout(
-                EtcdAccess.isSocket(clientUrl) ? SILENT_LOCAL_SECONDS : SILENT_SECONDS));
+                EtcdAccess.isSocket(clientUrl) ? SILENT_LOCAL_SECONDS : SILENT_SECONDS),
+        new GrpcClientOptions());
   }
 
   /**
@@ -124,11 +130,25 @@ final class MemberConnection implements AutoCloseable {
   static MemberConnection forBulk(Vertx vertx, String clientUrl, Optional<EtcdAccess.Tls> tls) {
     HttpClientOptions options = options().setHttp2ConnectionWindowSize(BULK_WINDOW);
     options.getInitialSettings().setInitialWindowSize(BULK_WINDOW);
-    return new MemberConnection(vertx, clientUrl, tls, options);
+    return new MemberConnection(vertx, clientUrl, tls, options, new GrpcClientOptions());
+  }
+
+  /** Creates a connection to the coordinators' store, whose answers can be large. */
+  static MemberConnection forStore(Vertx vertx, String clientUrl, Optional<EtcdAccess.Tls> tls) {
+    return new MemberConnection(
+        vertx,
+        clientUrl,
+        tls,
+        options().setReadIdleTimeout(SILENT_SECONDS),
+        new GrpcClientOptions().setMaxMessageSize(LARGEST_PAGE));
   }
 
   private MemberConnection(
-      Vertx vertx, String clientUrl, Optional<EtcdAccess.Tls> tls, HttpClientOptions options) {
+      Vertx vertx,
+      String clientUrl,
+      Optional<EtcdAccess.Tls> tls,
+      HttpClientOptions options,
+      GrpcClientOptions limits) {
     URI url = URI.create(clientUrl);
     address =
         EtcdAccess.isSocket(clientUrl)
@@ -138,6 +158,7 @@ final class MemberConnection implements AutoCloseable {
     grpc =
         GrpcClient.client(
             vertx,
+            limits,
             new HttpClientOptions(options)
                 .setProtocolVersion(HttpVersion.HTTP_2)
                 .setHttp2ClearTextUpgrade(false)
@@ -291,7 +312,7 @@ final class MemberConnection implements AutoCloseable {
     }
   }
 
-  private <Q extends Message, R extends Message> R call(
+  <Q extends Message, R extends Message> R call(
       ServiceMethod<R, Q> method, Q message, Deadline deadline) throws CallFailed {
     Future<R> answer =
         grpc.request(address, method)
@@ -348,7 +369,7 @@ final class MemberConnection implements AutoCloseable {
     }
   }
 
-  private static <Q extends Message, R extends Message> ServiceMethod<R, Q> method(
+  static <Q extends Message, R extends Message> ServiceMethod<R, Q> method(
       String service, String name, R answer) {
     return ServiceMethod.client(
         ServiceName.create("etcdserverpb", service),

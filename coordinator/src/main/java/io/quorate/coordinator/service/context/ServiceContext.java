@@ -74,6 +74,18 @@ public record ServiceContext(
   }
 
   /**
+   * Returns a cluster that may be stopped, replaced or given away. Refuses if it is the
+   * coordinators' store.
+   */
+  public Cluster managedClusterExceptStore(String name) {
+    Cluster found = managedCluster(name);
+    if (store.isIn(found.name())) {
+      throw StoreCluster.refusal(found.name());
+    }
+    return found;
+  }
+
+  /**
    * Refuses if the coordinator cannot read its own record of the cluster. The cluster itself exists
    * and runs.
    */
@@ -95,7 +107,12 @@ public record ServiceContext(
    * even if this version of Quorate has other defaults or would refuse the file.
    */
   public ClusterSpec read(String text, String fileName) {
-    return store.clusters().specAppliedFrom(text).orElseGet(() -> SpecFile.require(text, fileName));
+    ClusterSpec spec =
+        store.clusters().specAppliedFrom(text).orElseGet(() -> SpecFile.require(text, fileName));
+    if (store.isIn(spec.cluster())) {
+      StoreCluster.requireSuitable(spec);
+    }
+    return spec;
   }
 
   /**

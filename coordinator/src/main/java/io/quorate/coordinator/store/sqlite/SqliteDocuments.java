@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.regex.Pattern;
 
 /** Stores the documents in one table of an SQLite file. */
@@ -105,6 +106,24 @@ final class SqliteDocuments implements DocumentStore {
     }
     version = number(connection, "SELECT max(version) FROM documents WHERE version < " + LARGEST);
     return true;
+  }
+
+  static void readAll(Path file, BiConsumer<String, String> reader) {
+    try (Connection connection = Database.connect(file, true)) {
+      if (number(connection, "PRAGMA user_version") != FORMAT) {
+        throw refusal(file, "was written by another version", "use that version").asException();
+      }
+      try (PreparedStatement statement =
+              connection.prepareStatement(
+                  "SELECT key, %s FROM documents ORDER BY key".formatted(TEXT));
+          ResultSet rows = statement.executeQuery()) {
+        while (rows.next()) {
+          reader.accept(rows.getString(1), Objects.requireNonNullElse(rows.getString(2), ""));
+        }
+      }
+    } catch (SQLException e) {
+      throw Database.failed(file, e);
+    }
   }
 
   private static Problem refusal(Path file, String why, String remedy) {

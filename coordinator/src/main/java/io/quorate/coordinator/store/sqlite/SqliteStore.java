@@ -5,10 +5,12 @@ import io.quorate.common.error.Problem;
 import io.quorate.common.error.QuorateException;
 import io.quorate.coordinator.files.DirectoryLock;
 import io.quorate.coordinator.files.PrivateFiles;
+import io.quorate.coordinator.store.DocumentStore;
 import io.quorate.coordinator.store.Store;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.InstantSource;
+import java.util.function.BiConsumer;
 
 /**
  * Opens the store in the coordinator's data directory. The data is in {@code quorate.db}. The
@@ -21,6 +23,8 @@ import java.time.InstantSource;
  * unpacking, or {@code org.sqlite.tmpdir} to another directory for unpacking.
  */
 public final class SqliteStore {
+  public static final String FILE = "quorate.db";
+
   private SqliteStore() {}
 
   /** Opens the store, or creates it. Refuses with Q1311 while another coordinator uses it. */
@@ -28,9 +32,25 @@ public final class SqliteStore {
     return new Store(documents(directory), InstantSource.system());
   }
 
+  /** Opens the documents of a data directory that the caller has locked. */
+  public static DocumentStore documentsOfLocked(Path directory) throws IOException {
+    unpackNear(directory);
+    PrivateFiles.ensure(directory.resolve(FILE));
+    return new SqliteDocuments(directory.resolve(FILE), () -> {});
+  }
+
+  /**
+   * Reads the keys and texts of all documents as they are at one moment, also while a coordinator
+   * runs.
+   */
+  public static void readAll(Path directory, BiConsumer<String, String> reader) throws IOException {
+    unpackNear(directory);
+    SqliteDocuments.readAll(directory.resolve(FILE), reader);
+  }
+
   static SqliteDocuments documents(Path directory) {
     DirectoryLock lock;
-    Path file = directory.resolve("quorate.db");
+    Path file = directory.resolve(FILE);
     try {
       PrivateFiles.ensureDirectory(directory);
       lock = DirectoryLock.take(directory);
