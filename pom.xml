@@ -34,6 +34,8 @@
     <bouncycastle.version>1.85</bouncycastle.version>
     <oshi.version>6.12.0</oshi.version>
     <sqlite.version>3.53.2.0</sqlite.version>
+    <corretto-crypto.version>2.5.0</corretto-crypto.version>
+    <corretto-crypto.platform>linux-x86_64</corretto-crypto.platform>
     <picocli.version>4.7.7</picocli.version>
     <snakeyaml-engine.version>3.0.1</snakeyaml-engine.version>
     <commons-compress.version>1.28.0</commons-compress.version>
@@ -170,6 +172,12 @@
         <groupId>org.xerial</groupId>
         <artifactId>sqlite-jdbc</artifactId>
         <version>${sqlite.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>software.amazon.cryptools</groupId>
+        <artifactId>AmazonCorrettoCryptoProvider</artifactId>
+        <version>${corretto-crypto.version}</version>
+        <classifier>${corretto-crypto.platform}</classifier>
       </dependency>
       <dependency>
         <groupId>info.picocli</groupId>
@@ -446,6 +454,17 @@
   </build>
 
   <profiles>
+    <profile>
+      <id>arm64</id>
+      <activation>
+        <os>
+          <arch>aarch64</arch>
+        </os>
+      </activation>
+      <properties>
+        <corretto-crypto.platform>linux-aarch_64</corretto-crypto.platform>
+      </properties>
+    </profile>
     <profile>
       <id>soak</id>
       <properties>

@@ -10,6 +10,13 @@ groups:
         annotations:
           summary: No coordinator answers; clusters run on, but nobody takes care of them.
           runbook: docs/runbooks/coordinator-lost.md
+      - alert: QuorateCoordinatorsIncomplete
+        expr: quorate_coordinator_findings > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: A coordinator is absent, or files have too few copies. Run quorate coordinator list.
+          runbook: docs/runbooks/coordinator-lost.md
       - alert: QuorateHostGone
         expr: quorate_agent_connected == 0
         for: 5m
@@ -17,6 +24,13 @@ groups:
         annotations:
           summary: "{{ $labels.host }} has not been heard for 5 minutes."
           runbook: docs/runbooks/host-gone.md
+      - alert: QuorateClusterNotObserved
+        expr: quorate_cluster_health{state="unknown"} == 1 or time() - quorate_cluster_observed_timestamp_seconds > 1800
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "The state of {{ $labels.etcd_cluster }} is unknown or old. Run quorate status {{ $labels.etcd_cluster }}."
+          runbook: docs/runbooks/member-down.md
       - alert: QuorateMemberDown
         expr: quorate_member_ok == 0
         for: 2m

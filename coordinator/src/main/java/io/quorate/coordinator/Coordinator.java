@@ -58,6 +58,7 @@ import io.quorate.coordinator.session.ServerCertificate;
 import io.quorate.coordinator.session.UploadArea;
 import io.quorate.coordinator.state.CoordinatorDirectory;
 import io.quorate.coordinator.store.Hosts;
+import io.quorate.coordinator.store.SentOperations;
 import io.quorate.coordinator.store.Store;
 import io.quorate.coordinator.store.etcd.EtcdDocuments;
 import io.quorate.coordinator.store.etcd.Term;
@@ -247,13 +248,19 @@ final class Coordinator implements AutoCloseable {
         outcome -> {
           received.collectUpload(outcome);
           operations.arrived(outcome);
-          workers.wakeAll();
+          store
+              .operations()
+              .find(outcome.operationId())
+              .flatMap(SentOperations.Sent::cluster)
+              .ifPresent(workers::wake);
         };
     gateway.onOutcome(
         (host, outcome) -> Thread.startVirtualThread(() -> consequences.accept(outcome)));
     agents.onOutcome(consequences);
     agents.failInterrupted();
-    gateway.onReport(workers::wake);
+    gateway.onReport(workers::hostReported);
+    // The gates of a rollout need recent measurements of the disks.
+    gateway.askForFrequentReports(workers::isInRollout);
 
     ServerCertificate certificate = keep(new ServerCertificate(vertx, authorities, setup.names()));
     HttpServer server =
@@ -308,7 +315,8 @@ final class Coordinator implements AutoCloseable {
     coordinator.onChange(first::renewIfDue);
     first.ensure(setup.contextFile());
     first.keepRenewed(vertx);
-    store.clusters().list().forEach(c -> workers.wake(c.name()));
+    workers.resume(
+        store.clusters().list().stream().map(it -> it.name()).toList(), gateway.reconnectTime());
     backups.start();
   }
 

@@ -5,6 +5,7 @@ import io.quorate.common.config.Option;
 import io.quorate.common.error.Code;
 import io.quorate.common.error.Problem;
 import io.quorate.common.error.QuorateException;
+import io.quorate.coordinator.edge.FastSignatures;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.io.UncheckedIOException;
@@ -89,6 +90,7 @@ public final class CoordinatorMain {
       Configuration configuration = Configuration.load(forStart(), arguments, environment);
       StoreSettings store = new StoreSettings(configuration, environment);
       CoordinatorSetup setup = CoordinatorSetup.of(configuration);
+      FastSignatures.install(setup.data());
       if (store.usesEtcd()) {
         return Optional.of(GroupMember.start(setup, store)::close);
       }

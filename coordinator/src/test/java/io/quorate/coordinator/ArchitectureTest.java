@@ -52,6 +52,7 @@ class ArchitectureTest {
         Walls.fence(List.of("io.etcd..", "io.quorate.coordinator.etcd.rpc.."), ETCD),
         Walls.fence(List.of("java.sql..", "javax.sql..", "org.sqlite.."), STORE),
         Walls.fence(List.of("org.apache.commons.compress.."), "io.quorate.common.archive.."),
+        Walls.fence(List.of("com.amazon.."), EDGE),
         Walls.fence(List.of("picocli.."), CLI),
         Walls.fence(List.of("com.fasterxml.jackson.."), STORE, API, VIEWS),
         Walls.fence(List.of("org.bouncycastle.."), "io.quorate.common.pki.."),

@@ -58,7 +58,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /** What {@link Coordinator} builds around its store, without the network. No host is connected. */
 final class Parts implements AutoCloseable {
-  private final InstantSource clock = InstantSource.system();
+  volatile Duration clockOffset = Duration.ZERO;
+  private final InstantSource clock = () -> Instant.now().plus(clockOffset);
   private final Vertx vertx = Vertx.vertx();
   private final EtcdAdmin etcd = new LiveEtcd(vertx, Deadlines.DEFAULT);
   private final Authorities authorities;

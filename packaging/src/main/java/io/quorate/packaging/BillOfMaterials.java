@@ -12,6 +12,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -21,6 +23,8 @@ import java.util.stream.Stream;
 final class BillOfMaterials {
   private static final ObjectMapper JSON =
       new ObjectMapper().enable(SerializationFeature.INDENT_OUTPUT);
+
+  private static final Pattern CLASSIFIER = Pattern.compile("[?&]classifier=([^&]+)");
 
   private final BuiltProject project;
   private final PackageRelease release;
@@ -74,8 +78,12 @@ final class BillOfMaterials {
   }
 
   private static String fileName(JsonNode component) {
-    return "%s-%s.jar"
-        .formatted(component.path("name").asText(), component.path("version").asText());
+    Matcher classifier = CLASSIFIER.matcher(component.path("purl").asText());
+    return "%s-%s%s.jar"
+        .formatted(
+            component.path("name").asText(),
+            component.path("version").asText(),
+            classifier.find() ? "-" + classifier.group(1) : "");
   }
 
   private static List<Path> files(Path directory) throws IOException {

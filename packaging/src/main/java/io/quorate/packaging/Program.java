@@ -29,7 +29,7 @@ enum Program {
           "java.xml",
           "jdk.management",
           "jdk.unsupported"),
-      Map.of()),
+      Map.of("MALLOC_ARENA_MAX", "2")),
   COMMAND_LINE(
       "quorate",
       "io.quorate.coordinator.cli.CliMain",

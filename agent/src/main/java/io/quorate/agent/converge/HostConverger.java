@@ -17,6 +17,7 @@ import io.quorate.common.model.SignedHostConfig;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -39,6 +40,7 @@ import org.slf4j.LoggerFactory;
  * coordinator sends a member configuration that says {@code RETIRED}.
  */
 public final class HostConverger {
+  private static final Duration HEALTH_VALIDITY = Duration.ofMinutes(1);
   private static final Logger LOG = LoggerFactory.getLogger(HostConverger.class);
   private static final Duration LONGEST_PAUSE = Duration.ofSeconds(3);
   private static final int MOST_PASSES_TO_STOP = 5;
@@ -50,6 +52,9 @@ public final class HostConverger {
   private final InstantSource clock;
   private final SortedMap<ClusterName, MemberWorker> workers = new ConcurrentSkipListMap<>();
   private final AtomicLong reportNumber = new AtomicLong();
+  private volatile HealthCheck lastCheck = new HealthCheck(List.of(), Instant.EPOCH);
+
+  private record HealthCheck(List<MemberConfig> passed, Instant at) {}
 
   /**
    * @param mayStart false for a cluster whose member must not start yet after a boot of the host
@@ -227,7 +232,41 @@ public final class HostConverger {
         reports,
         measures.disks(members),
         measures.load(),
-        unpackedReleases());
+        unpackedReleases(),
+        healthyClusters());
+  }
+
+  /**
+   * Checks the health of the members. A member that does not run as it is configured is left out,
+   * because it may not accept the agent's certificate. Blocks.
+   *
+   * @return true if the report has changed
+   */
+  boolean checkHealth(Predicate<MemberConfig> check) {
+    List<ClusterName> before = healthyClusters();
+    List<MemberConfig> members = journal.hostConfig().map(HostConfig::members).orElse(List.of());
+    lastCheck =
+        new HealthCheck(
+            members.stream().filter(this::runsAsConfigured).filter(check).toList(),
+            clock.instant());
+    return !healthyClusters().equals(before);
+  }
+
+  /** An old check does not count, because the thread that checks can hang on a disk. */
+  private List<ClusterName> healthyClusters() {
+    HealthCheck check = lastCheck;
+    boolean isRecent =
+        Duration.between(check.at(), clock.instant()).abs().compareTo(HEALTH_VALIDITY) < 0;
+    return check.passed().stream()
+        .filter(member -> isRecent && runsAsConfigured(member))
+        .map(member -> member.id().cluster())
+        .toList();
+  }
+
+  private boolean runsAsConfigured(MemberConfig member) {
+    return worker(member.id().cluster())
+        .map(it -> it.report().unit().running().fingerprint())
+        .equals(Optional.of(member.fingerprint()));
   }
 
   private List<HostReport.UnpackedRelease> unpackedReleases() {

@@ -45,7 +45,8 @@ import org.slf4j.LoggerFactory;
  * <ol>
  *   <li>One thread for each member. So members never wait for each other.
  *   <li>One thread for maintenance: services that the agent supervises itself, and old releases.
- *   <li>One thread that stores the member list of each cluster, which is needed after a boot.
+ *   <li>One thread that stores the member list of each cluster, which is needed after a boot. It
+ *       also checks the members' health.
  *   <li>After a boot, one thread that decides which members may start without the coordinator. It
  *       ends when the first host configuration arrives.
  * </ol>
@@ -64,6 +65,7 @@ public final class ThreadedHostAgent implements HostAgent {
 
   private final ServiceManager services;
   private final Journal journal;
+  private final EtcdGatewayClient etcd;
   private final HostConverger converger;
   private final BootAdmission bootAdmission;
   private final OperationRunner operations;
@@ -96,8 +98,7 @@ public final class ThreadedHostAgent implements HostAgent {
     this.services = given.services;
     Downloads downloads = new Downloads(host, layout, given.coordinator.blobs);
     ReleaseStore releases = new ReleaseStore(host, layout, downloads, given.clock);
-    EtcdGatewayClient etcd =
-        new EtcdGatewayClient(host, layout, member -> releases.etcdctl(member.releases()));
+    this.etcd = new EtcdGatewayClient(host, layout, member -> releases.etcdctl(member.releases()));
     MemberCertificates certificates =
         new MemberCertificates(host, layout, given.coordinator.signer, given.clock);
     this.journal = Journal.open(host, layout);
@@ -144,7 +145,7 @@ public final class ThreadedHostAgent implements HostAgent {
     agent.services.onEnd(agent::wakeAll);
     agent.startMemberThreads();
     agent.startThread("maintenance", agent::maintain);
-    agent.startThread("member-lists", agent::storeMemberLists);
+    agent.startThread("ask-members", agent::askMembers);
     if (agent.bootAdmission.isOpen()) {
       agent.allowStarts();
     } else {
@@ -186,9 +187,12 @@ public final class ThreadedHostAgent implements HostAgent {
     }
   }
 
-  private void storeMemberLists() {
+  private void askMembers() {
     while (!closed) {
       bootAdmission.storeMemberLists();
+      if (converger.checkHealth(etcd::isHealthy)) {
+        reportListener.run();
+      }
       pause(MEMBER_LIST_PAUSE);
     }
   }

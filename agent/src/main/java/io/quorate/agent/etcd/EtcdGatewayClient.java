@@ -202,6 +202,15 @@ public final class EtcdGatewayClient implements LocalEtcd {
     return Set.copyOf(serving);
   }
 
+  /** True if the member on this host has a leader and no alarm, and serves reads. */
+  public boolean isHealthy(MemberConfig member) {
+    try {
+      return http.get(member, http.localUrl(member) + "/health").status() == 200;
+    } catch (IOException e) {
+      return false; // the coordinator finds out why
+    }
+  }
+
   /** True if a linearizable read through this client URL succeeds now. */
   public boolean serves(MemberConfig member, String url) {
     return probe(member, url).probe == Probe.SERVING;

@@ -19,10 +19,14 @@ import io.vertx.grpc.client.GrpcClientRequest;
 import io.vertx.grpc.client.GrpcClientResponse;
 import io.vertx.grpc.common.GrpcStatus;
 import io.vertx.grpc.common.ServiceMethod;
+import java.io.IOException;
 import java.security.cert.CertPathBuilderException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLHandshakeException;
 
 /**
  * Calls coordinators with one identity. Bulk transfers have their own connection, so that a
@@ -39,14 +43,17 @@ final class CoordinatorClient implements AutoCloseable {
   private static final int WINDOW = 1 << 20;
 
   private final GrpcClient control;
-  private final GrpcClient bulk;
+  private final Supplier<GrpcClient> newBulk;
+  private Optional<GrpcClient> bulk = Optional.empty();
 
   CoordinatorClient(Vertx vertx, Optional<Credentials> own, TrustOptions trust) {
     this.control = client(vertx, TlsOptions.client(own, trust));
-    HttpClientOptions wide = TlsOptions.client(own, trust);
-    wide.setHttp2ConnectionWindowSize(2 * WINDOW);
-    wide.getInitialSettings().setInitialWindowSize(WINDOW);
-    this.bulk = client(vertx, wide);
+    this.newBulk = () -> client(vertx, withLargeWindows(TlsOptions.client(own, trust)));
+  }
+
+  private static HttpClientOptions withLargeWindows(HttpClientOptions options) {
+    options.getInitialSettings().setInitialWindowSize(WINDOW);
+    return options.setHttp2ConnectionWindowSize(2 * WINDOW);
   }
 
   private static GrpcClient client(Vertx vertx, HttpClientOptions options) {
@@ -61,8 +68,10 @@ final class CoordinatorClient implements AutoCloseable {
   }
 
   /** Opens a call on the connection for bulk transfers. */
-  <Q, R> Future<GrpcClientRequest<Q, R>> openBulk(Endpoint endpoint, ServiceMethod<R, Q> method) {
-    return request(bulk, endpoint, method);
+  synchronized <Q, R> Future<GrpcClientRequest<Q, R>> openBulk(
+      Endpoint endpoint, ServiceMethod<R, Q> method) {
+    bulk = Optional.of(bulk.orElseGet(newBulk));
+    return request(bulk.get(), endpoint, method);
   }
 
   <Q, R> Future<R> unary(Endpoint endpoint, ServiceMethod<R, Q> method, Q message) {
@@ -95,6 +104,13 @@ final class CoordinatorClient implements AutoCloseable {
                     response.status() == GrpcStatus.OK
                         ? failure
                         : GrpcProblems.read(response).asException()));
+  }
+
+  /** A coordinator with too many handshakes closes a new connection without an answer. */
+  static boolean isBusy(Throwable failure) {
+    return failure instanceof SSLHandshakeException
+        && failure.getCause() instanceof IOException cause
+        && !(cause instanceof SSLException);
   }
 
   /** Converts the failure of a call to a problem that explains it to an operator. */
@@ -143,8 +159,8 @@ final class CoordinatorClient implements AutoCloseable {
   }
 
   @Override
-  public void close() {
+  public synchronized void close() {
     control.close();
-    bulk.close();
+    bulk.ifPresent(GrpcClient::close);
   }
 }

@@ -51,7 +51,7 @@ import org.slf4j.LoggerFactory;
  *       renew it.
  *   <li>Open a stream to the current coordinator, send a hello, and serve the stream until it ends.
  *   <li>If the coordinator has failed, has refused the agent or has not welcomed it, choose the
- *       next coordinator.
+ *       next coordinator. But first try a busy coordinator again, up to three times.
  *   <li>Wait before the next attempt, longer each time ({@link Backoff}). The welcome of a
  *       coordinator sets the wait to the shortest again. A refusal sets it to the longest. The
  *       agent never gives up, because the coordinator may take a refusal back.
@@ -67,8 +67,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class CoordinatorLink implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(CoordinatorLink.class);
+  private static final int RETRIES_IF_BUSY = 3;
   private static final Duration RENEW_AGAIN = Duration.ofMinutes(1);
-  private static final long TICK_MILLIS = 250;
 
   private final Vertx vertx;
   private final Coordinators coordinators;
@@ -88,6 +88,7 @@ public final class CoordinatorLink implements AutoCloseable {
   private volatile boolean renewalRequested;
   private volatile boolean renewalFailed;
   private volatile boolean wasWelcomed;
+  private volatile boolean wasBusy;
   private volatile boolean closed;
 
   /** The facts about this agent in its hello that do not change while it runs. */
@@ -118,6 +119,7 @@ public final class CoordinatorLink implements AutoCloseable {
     try {
       Backoff backoff = new Backoff(random);
       Map<Endpoint, String> said = new HashMap<>();
+      int busyInARow = 0;
       while (!closed) {
         Optional<Problem> ended = once(backoff);
         String reason = ended.map(p -> p.code() + " " + p.sentence()).orElse("the stream ended");
@@ -125,17 +127,16 @@ public final class CoordinatorLink implements AutoCloseable {
         if (!reason.equals(said.put(tried, reason)) && !closed) {
           log.warn("not connected to {}: {}", tried, reason);
         }
-        if (ended.isPresent() || !wasWelcomed) {
+        busyInARow = wasBusy ? busyInARow + 1 : 0;
+        boolean triesAgain = busyInARow % (RETRIES_IF_BUSY + 1) != 0;
+        if (!triesAgain && (ended.isPresent() || !wasWelcomed)) {
           coordinators.next();
         }
         if (ended.map(CoordinatorLink::told).orElse(false)) {
           backoff.useLongestWait();
         }
-        pause(
-            backoff
-                .next()
-                .dividedBy(coordinators.count())
-                .plusMillis(1)); // one wait for each round
+        Duration wait = backoff.next(coordinators.count());
+        pause(wasWelcomed && !renewalDue() ? wait.plus(backoff.afterLostStream()) : wait);
       }
     } catch (InterruptedException e) {
       log.debug("the link is closing");
@@ -144,7 +145,7 @@ public final class CoordinatorLink implements AutoCloseable {
 
   private void pause(Duration duration) throws InterruptedException {
     try {
-      vertx.timer(duration.toMillis()).toCompletionStage().toCompletableFuture().get();
+      vertx.timer(duration.toMillis() + 1).toCompletionStage().toCompletableFuture().get();
     } catch (ExecutionException e) {
       throw new IllegalStateException("a timer does not fail", e);
     }
@@ -164,6 +165,7 @@ public final class CoordinatorLink implements AutoCloseable {
       renew();
     }
     wasWelcomed = false;
+    wasBusy = false;
     Stream stream = new Stream(coordinators.route(), backoff);
     live = Optional.of(stream);
     try {
@@ -230,7 +232,7 @@ public final class CoordinatorLink implements AutoCloseable {
     void open() {
       context.runOnContext(
           v -> {
-            ticker = vertx.setPeriodic(TICK_MILLIS, tick -> tick());
+            ticker = vertx.setTimer(session.tickMillis(), tick -> tick());
             route
                 .client()
                 .open(route.endpoint(), AgentServiceGrpcClient.Session)
@@ -241,6 +243,8 @@ public final class CoordinatorLink implements AutoCloseable {
 
     private void begin(GrpcClientRequest<FromAgent, ToAgent> opened) {
       request = Optional.of(opened);
+      // A coordinator on standby closes the connection. Vert.x would log that as an error.
+      opened.connection().exceptionHandler(failure -> log.debug("the connection failed", failure));
       opened.exceptionHandler(failure -> session.broken());
       opened.response().onSuccess(this::receive).onFailure(this::failed);
       session.begin(hello());
@@ -296,6 +300,7 @@ public final class CoordinatorLink implements AutoCloseable {
     }
 
     private void tick() {
+      ticker = vertx.setTimer(session.tickMillis(), tick -> tick());
       session.tick();
       if (renewalDue()) {
         session.broken();
@@ -332,6 +337,9 @@ public final class CoordinatorLink implements AutoCloseable {
     }
 
     private void failed(Throwable failure) {
+      if (!done.future().isComplete()) {
+        wasBusy = CoordinatorClient.isBusy(failure);
+      }
       closed(Optional.of(CoordinatorClient.explained(route.endpoint(), failure).problem()));
     }
 
@@ -381,6 +389,11 @@ public final class CoordinatorLink implements AutoCloseable {
       if (coordinators.learn(addresses)) {
         tell(coordinators::saveLearned);
       }
+    }
+
+    @Override
+    public void reconnectSpread(int millis) {
+      backoff.spreadOver(millis);
     }
 
     private void tell(Runnable message) {

@@ -42,6 +42,7 @@ import java.util.function.Supplier;
  */
 final class LinkSession {
   static final Duration SILENCE = Duration.ofSeconds(12);
+  private static final long SHORTEST_TICK_MILLIS = 250;
 
   /** The transport to which the session writes. */
   interface MessageWriter {
@@ -73,6 +74,9 @@ final class LinkSession {
 
     /** The addresses of all coordinators, separated by commas. */
     void coordinators(String addresses);
+
+    /** How long the coordinator needs if all agents connect again. */
+    void reconnectSpread(int millis);
 
     void closed(Optional<Problem> why);
   }
@@ -107,7 +111,12 @@ final class LinkSession {
   }
 
   void begin(Hello hello) {
-    outlet.write(FromAgent.newBuilder().setHello(hello).build());
+    if (state == State.CLOSED) {
+      outlet.end(); // the agent has stopped waiting for this stream, and a hello would replace its
+      // next one
+    } else {
+      outlet.write(FromAgent.newBuilder().setHello(hello).build());
+    }
   }
 
   void receive(ToAgent message) {
@@ -134,6 +143,10 @@ final class LinkSession {
   private void answer(Ping ping) {
     write(FromAgent.newBuilder().setPong(Pong.newBuilder().setNonce(ping.getNonce())).build());
     listener.coordinators(ping.getCoordinators());
+    listener.reconnectSpread(ping.getReconnectSpreadMillis());
+    if (ping.getReportIntervalMillis() != 0) {
+      pacer.ifPresent(it -> it.useInterval(ping.getReportIntervalMillis()));
+    }
     if (ping.getRenewCertificate()) {
       listener.renewCertificate();
     }
@@ -146,8 +159,7 @@ final class LinkSession {
           .asException();
     }
     state = State.OPEN;
-    int interval = Math.clamp(welcome.getReportIntervalMillis(), 200, 60_000);
-    pacer = Optional.of(new ReportPacer(Duration.ofMillis(interval), nanos.getAsLong()));
+    pacer = Optional.of(new ReportPacer(welcome.getReportIntervalMillis(), nanos.getAsLong()));
     listener.welcome(welcome);
     outcomes.waiting().forEach(this::send);
     tick();
@@ -175,6 +187,11 @@ final class LinkSession {
     if (state == State.OPEN) {
       send(outcome);
     }
+  }
+
+  /** When {@link #tick} must be called again. */
+  long tickMillis() {
+    return Math.max(SHORTEST_TICK_MILLIS, pacer.map(ReportPacer::toleranceMillis).orElse(0L));
   }
 
   void tick() {

@@ -10,16 +10,25 @@ import java.time.Duration;
 final class ReportPacer {
   static final Duration GATHER = Duration.ofMillis(50);
 
-  private final long interval;
+  private long interval;
   private boolean changed;
   private long changedAt;
   private long sentAt;
 
-  ReportPacer(Duration interval, long now) {
-    this.interval = interval.toNanos();
+  ReportPacer(int intervalMillis, long now) {
+    useInterval(intervalMillis);
     this.changed = true; // the coordinator has no report yet
     this.changedAt = now - GATHER.toNanos();
     this.sentAt = now;
+  }
+
+  void useInterval(int millis) {
+    interval = Duration.ofMillis(Math.clamp(millis, 200, 60_000)).toNanos();
+  }
+
+  /** How late a regular report may be. */
+  long toleranceMillis() {
+    return Duration.ofNanos(interval).toMillis() / 20;
   }
 
   void change(long now) {

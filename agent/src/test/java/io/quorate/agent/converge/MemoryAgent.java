@@ -142,6 +142,10 @@ public final class MemoryAgent {
             clock);
   }
 
+  HostConverger converger() {
+    return agent.converger();
+  }
+
   public Journal journal() {
     return agent.journal();
   }

@@ -90,6 +90,8 @@ class StopLockTest {
         refusesForTheQuorum(cluster.client(index), cluster.member(index));
       }
     }
+    assertFalse(cluster.client(leader).isHealthy(cluster.member(leader)));
+
     agent.restartAgent();
     cluster.allServe();
   }
@@ -262,5 +264,16 @@ class StopLockTest {
 
   private static void identified(RealEtcdAgent agent) {
     agent.await("identity", r -> !r.members().getFirst().data().memberId().isEmpty());
+  }
+
+  @Test
+  void agentsReportThatTheirMembersAreHealthy() {
+    var unused =
+        cluster
+            .agent(0)
+            .await(
+                "the health check",
+                report ->
+                    report.healthyClusters().equals(List.of(cluster.member(0).id().cluster())));
   }
 }

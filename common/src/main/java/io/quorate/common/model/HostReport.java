@@ -17,6 +17,8 @@ import java.util.stream.Stream;
  * @param epoch the highest epoch that the host has stored
  * @param generation the highest generation that the host has stored
  * @param releases the releases that are unpacked on the host
+ * @param healthyClusters the clusters whose member on this host has passed etcd's own health check.
+ *     This only decides when the coordinator observes them, never what it does
  */
 public record HostReport(
     long sequence,
@@ -26,11 +28,13 @@ public record HostReport(
     List<Member> members,
     List<Disk> disks,
     Load load,
-    List<UnpackedRelease> releases) {
+    List<UnpackedRelease> releases,
+    List<ClusterName> healthyClusters) {
   public HostReport {
     members = List.copyOf(members);
     disks = List.copyOf(disks);
     releases = List.copyOf(releases);
+    healthyClusters = List.copyOf(healthyClusters);
   }
 
   public Optional<Member> member(MemberConfig.Id id) {

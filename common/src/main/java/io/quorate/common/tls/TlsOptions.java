@@ -1,21 +1,25 @@
 package io.quorate.common.tls;
 
 import io.quorate.common.pki.Credentials;
-import io.quorate.common.pki.Keys;
 import io.quorate.common.pki.Pem;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.ClientAuth;
 import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.http.HttpServerOptions;
-import io.vertx.core.net.PemKeyCertOptions;
+import io.vertx.core.net.KeyCertOptions;
 import io.vertx.core.net.PemTrustOptions;
 import io.vertx.core.net.ServerSSLOptions;
 import io.vertx.core.net.TrustOptions;
+import java.io.IOException;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import javax.net.ssl.KeyManagerFactory;
 
 /**
  * Creates the TLS options of Quorate's own connections. They allow only TLS 1.3, and trust only the
@@ -83,6 +87,15 @@ public final class TlsOptions {
     return options;
   }
 
+  /**
+   * Returns options for one client that ends before its Vert.x does. Vert.x 5.0 keeps each closed
+   * client in memory, except shared ones. So this client is shared, under a name that nobody else
+   * has.
+   */
+  public static HttpClientOptions releasedOnClose(HttpClientOptions options) {
+    return new HttpClientOptions(options).setShared(true).setName(UUID.randomUUID().toString());
+  }
+
   /** Trusts these authorities and no others. */
   public static TrustOptions authorities(List<X509Certificate> authorities) {
     PemTrustOptions trust = new PemTrustOptions();
@@ -90,9 +103,22 @@ public final class TlsOptions {
     return trust;
   }
 
-  private static PemKeyCertOptions keyCert(Credentials own) {
-    return new PemKeyCertOptions()
-        .setKeyValue(Buffer.buffer(Keys.toPem(own.key())))
-        .setCertValue(Buffer.buffer(Pem.encode(own.chain())));
+  /**
+   * Shows this certificate to the other side. Vert.x would put the key into a PKCS12 store, whose
+   * encryption takes many times as long as a handshake. This store is only in memory, so it needs
+   * no protection.
+   */
+  public static KeyCertOptions keyCert(Credentials own) {
+    char[] noPassword = new char[0];
+    try {
+      KeyStore store = KeyStore.getInstance("JKS");
+      store.load(null, noPassword);
+      store.setKeyEntry("own", own.key(), noPassword, own.chain().toArray(X509Certificate[]::new));
+      KeyManagerFactory keys = KeyManagerFactory.getInstance("SunX509");
+      keys.init(store, noPassword);
+      return KeyCertOptions.wrap(keys);
+    } catch (GeneralSecurityException | IOException e) {
+      throw new IllegalArgumentException("the %s cannot be used".formatted(own), e);
+    }
   }
 }

@@ -177,7 +177,8 @@ public final class RandomRecords {
         new HostReport.Load(random.nextDouble(), number(), number()),
         list(
             () ->
-                new HostReport.UnpackedRelease(version(), pick("amd64", "arm64"), text(), text())));
+                new HostReport.UnpackedRelease(version(), pick("amd64", "arm64"), text(), text())),
+        list(() -> ClusterName.of(pick("prod", "web"))));
   }
 
   private HostReport.Member member() {

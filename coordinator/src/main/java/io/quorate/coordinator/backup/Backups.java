@@ -8,6 +8,7 @@ import io.quorate.coordinator.backup.BackupSchedule.OtherActivity;
 import io.quorate.coordinator.catalogue.SnapshotRetention;
 import io.quorate.coordinator.catalogue.SnapshotStorage;
 import io.quorate.coordinator.observe.Agents;
+import io.quorate.coordinator.plan.ClusterView;
 import io.quorate.coordinator.plan.Decision;
 import io.quorate.coordinator.plan.Situation;
 import io.quorate.coordinator.plan.SnapshotSource;
@@ -42,6 +43,7 @@ import org.slf4j.LoggerFactory;
 public final class Backups implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Backups.class);
   private static final Duration LOOK = Duration.ofSeconds(3);
+  private static final Duration RECENT = Duration.ofSeconds(15);
   private static final Duration SAVING_TIME = Duration.ofMinutes(60);
   private static final Duration ENDING = Duration.ofSeconds(10);
   private static final Duration REMEMBERED = Duration.ofDays(1);
@@ -144,10 +146,17 @@ public final class Backups implements AutoCloseable {
   }
 
   private void save(Cluster cluster, Instant now) {
-    Optional<ClusterSpec.Member> from =
+    Optional<ClusterView> recent =
         workers
             .latest(cluster.name())
-            .flatMap(l -> SnapshotSource.of(new Situation(cluster.spec(), l.view())));
+            .map(Latest::view)
+            .filter(view -> view.now().plus(RECENT).isAfter(now));
+    if (recent.isEmpty()) {
+      workers.wakeSoon(cluster.name()); // a member may have fallen behind since the last turn
+      return;
+    }
+    Optional<ClusterSpec.Member> from =
+        SnapshotSource.of(new Situation(cluster.spec(), recent.get()));
     if (from.isEmpty()) {
       return; // the next look tries again, and the status shows a snapshot that is overdue
     }

@@ -8,6 +8,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelPromise;
 import io.netty.channel.DefaultMaxMessagesRecvByteBufAllocator;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.ReferenceCountUtil;
@@ -47,8 +48,9 @@ import org.jspecify.annotations.Nullable;
  *   <li><b>Access:</b> if all places are taken, a new connection replaces another one: of the
  *       address with the most connections, the one that has been silent for the longest time. It is
  *       refused only if no other address has more connections and nobody has been silent for {@link
- *       #SILENCE}. So one address cannot shut out others, silent connections cannot shut out
- *       anybody, and 10,000 agents that reconnect at once do not interrupt each other's handshakes.
+ *       #SILENCE}. In a handshake, silence counts only after {@link #ANSWER_TIME}. So one address
+ *       cannot shut out others, silent connections cannot shut out anybody, and 10,000 agents that
+ *       reconnect at once do not interrupt each other's handshakes.
  *   <li><b>Processor time:</b> what strangers send is processed one piece at a time, and between
  *       two pieces everybody else has a turn. A third of the processor time that a piece took
  *       passes before the next one, so strangers get at most three quarters of one processor. The
@@ -69,6 +71,13 @@ public final class Connections {
   static final int REQUESTS = 8;
   static final Duration LIFETIME = Duration.ofSeconds(30);
   static final Duration SILENCE = Duration.ofMillis(100);
+
+  /**
+   * What a client may need to answer the coordinator's part of the handshake. If new connections
+   * replaced such clients, the coordinator would begin many handshakes and complete none.
+   */
+  static final Duration ANSWER_TIME = Duration.ofSeconds(3);
+
   static final int SAME_CERTIFICATE = 256;
 
   private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
@@ -79,14 +88,16 @@ public final class Connections {
   private final Allowance<X500Principal> known = new Allowance<>(SAME_CERTIFICATE, Long.MAX_VALUE);
   private final Map<HttpConnection, Integer> requests = new WeakHashMap<>();
   private final Duration lifetime;
+  private final Duration answerTime;
   private boolean processing;
 
   public Connections() {
-    this(LIFETIME);
+    this(LIFETIME, ANSWER_TIME);
   }
 
-  Connections(Duration lifetime) {
+  Connections(Duration lifetime, Duration answerTime) {
     this.lifetime = lifetime;
+    this.answerTime = answerTime;
   }
 
   /** To be used by the server's Vert.x. */
@@ -257,6 +268,8 @@ public final class Connections {
     private final InetAddress address;
     private final Buffers buffers = new Buffers();
     private volatile long heard = System.nanoTime();
+    private volatile boolean owesAnswer;
+    private boolean wasAnswered;
     private @Nullable ChannelHandlerContext context;
     private @Nullable ScheduledFuture<?> deadline;
     private @Nullable Object received;
@@ -269,7 +282,7 @@ public final class Connections {
 
     /** For how long the coordinator has been waiting for this client. */
     long silence(long now) {
-      return waiting.contains(this) ? 0 : now - heard;
+      return waiting.contains(this) ? 0 : now - heard - (owesAnswer ? answerTime.toNanos() : 0);
     }
 
     @Override
@@ -302,6 +315,12 @@ public final class Connections {
     public void read(ChannelHandlerContext ignored) {}
 
     @Override
+    public void write(ChannelHandlerContext writing, Object message, ChannelPromise promise) {
+      wasAnswered = true;
+      var unused = writing.write(message, promise);
+    }
+
+    @Override
     public void channelRead(ChannelHandlerContext reading, Object message) {
       heard = System.nanoTime();
       bytes += ((ByteBuf) message).readableBytes();
@@ -323,6 +342,8 @@ public final class Connections {
       here.fireChannelRead(message);
       here.fireChannelReadComplete();
       heard = System.nanoTime();
+      SslHandler tls = channel.pipeline().get(SslHandler.class);
+      owesAnswer = wasAnswered && tls != null && !tls.handshakeFuture().isDone();
       Optional<X509Certificate> certificate = certificate(channel);
       if (certificate.isPresent()) {
         accept(certificate.get().getSubjectX500Principal());

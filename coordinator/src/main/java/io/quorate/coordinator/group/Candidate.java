@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
 public final class Candidate implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Candidate.class);
   private static final Duration PAUSE = Duration.ofMillis(500);
-  private static final Duration HEAD_START = Duration.ofSeconds(2);
+  private static final Duration HEAD_START = Duration.ofSeconds(1);
 
   /** Longer than the start of a coordinator with a large store. */
   private static final Duration STUCK = Duration.ofMinutes(2);
@@ -43,6 +43,7 @@ public final class Candidate implements AutoCloseable {
   private volatile boolean letsOthersGoFirst;
   private volatile long lastReady = System.nanoTime();
   private long lastOccupied = System.nanoTime();
+  private String lastActive = "";
 
   /**
    * @param installation the id that the store must have
@@ -104,12 +105,13 @@ public final class Candidate implements AutoCloseable {
     lastReady = System.nanoTime();
   }
 
-  private void campaign(ControlKeys now) throws EtcdKeys.Failed {
+  private void campaign(ControlKeys now, List<String> all) throws EtcdKeys.Failed {
     if (System.nanoTime() - lastReady > STUCK.toNanos()) {
       stepDown();
     } else if (now.active().isPresent()) {
       lastOccupied = System.nanoTime();
-    } else if (!letsOthersGoFirst || System.nanoTime() - lastOccupied > HEAD_START.toNanos()) {
+      lastActive = now.active().get();
+    } else if (System.nanoTime() - lastOccupied >= placeInLine(now, all) * HEAD_START.toNanos()) {
       Optional<Term> won = election.campaign(now);
       if (won.isPresent()) {
         letsOthersGoFirst = false;
@@ -117,6 +119,20 @@ public final class Candidate implements AutoCloseable {
         term = won;
       }
     }
+  }
+
+  /**
+   * The coordinators try in the order in which the agents know them. So most agents find the next
+   * active one with their first attempt.
+   */
+  private int placeInLine(ControlKeys now, List<String> all) {
+    List<String> line =
+        all.stream()
+            .filter(it -> !it.equals(lastActive))
+            .filter(it -> it.equals(self.address()) || now.version(it).isPresent())
+            .toList();
+    int place = line.indexOf(self.address());
+    return letsOthersGoFirst ? line.size() + 1 : place < 0 ? line.size() : place;
   }
 
   private void step() {
@@ -128,7 +144,7 @@ public final class Candidate implements AutoCloseable {
         report(all, "another process runs as %s, or has just ended".formatted(self.address()));
         return;
       }
-      campaign(now);
+      campaign(now, all);
       Optional<String> active = term().map(own -> self.address()).or(now::active);
       report(
           Stream.concat(active.filter(all::contains).stream(), all.stream()).distinct().toList(),

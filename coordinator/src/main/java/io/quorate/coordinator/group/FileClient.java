@@ -65,12 +65,14 @@ final class FileClient implements AutoCloseable {
     this.proof = FileServer.proof(key, own.certificate());
     this.client =
         vertx.createHttpClient(
-            TlsOptions.client(
-                    Optional.of(own), TlsOptions.authorities(authorities.coordinatorAuthorities()))
-                .setProtocolVersion(HttpVersion.HTTP_1_1)
-                .setSslHandshakeTimeout(5)
-                .setConnectTimeout(3000)
-                .setIdleTimeout(SILENT_SECONDS));
+            TlsOptions.releasedOnClose(
+                TlsOptions.client(
+                        Optional.of(own),
+                        TlsOptions.authorities(authorities.coordinatorAuthorities()))
+                    .setProtocolVersion(HttpVersion.HTTP_1_1)
+                    .setSslHandshakeTimeout(5)
+                    .setConnectTimeout(3000)
+                    .setIdleTimeout(SILENT_SECONDS)));
   }
 
   Set<String> list(FileKind kind) throws IOException {

@@ -11,7 +11,9 @@ import java.util.function.LongSupplier;
  * steps down only once, until it has been connected with most of them again.
  */
 public final class Isolation {
-  /** Agents need up to half a minute to leave a frozen coordinator and to find this one. */
+  /**
+   * The first agents need up to half a minute to leave a frozen coordinator and to find this one.
+   */
   static final Duration PATIENCE = Duration.ofSeconds(45);
 
   private final LongSupplier nanos;

@@ -43,7 +43,9 @@ public record Redirection(List<String> addresses, String reason) {
     HttpServerResponse response = request.response();
     if (AgentGateway.isAgentRequest(request)) {
       GrpcProblems.refuse(response, GrpcStatus.UNAVAILABLE, problem)
-          .onSuccess(sent -> response.reset(0));
+          .onSuccess(sent -> response.reset(0))
+          // Otherwise a standby would keep a connection to each agent.
+          .onSuccess(sent -> request.connection().shutdown());
     } else {
       Answer answer = Answer.error(CoordinatorAddresses.NOT_ACTIVE, problem);
       response

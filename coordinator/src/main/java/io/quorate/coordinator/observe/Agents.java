@@ -1,11 +1,13 @@
 package io.quorate.coordinator.observe;
 
+import io.quorate.common.model.ClusterName;
 import io.quorate.common.model.HostFacts;
 import io.quorate.common.model.HostName;
 import io.quorate.common.model.HostReport;
 import io.quorate.common.model.Operation;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Connects the rest of the coordinator with the agents. No method waits for a host. Nothing is lost
@@ -24,6 +26,14 @@ public interface Agents {
    * until its outcome is in the store or it has expired.
    */
   void send(HostName host, Operation operation);
+
+  /**
+   * Says that a host has sent a report, has connected or has disconnected.
+   *
+   * @param hasChanged false if only measurements are new
+   * @param troubled the clusters whose member on this host has just become a reason to worry
+   */
+  record HostNews(HostName host, boolean hasChanged, Set<ClusterName> troubled) {}
 
   /**
    * What a host said last. It remains known when the host disconnects.

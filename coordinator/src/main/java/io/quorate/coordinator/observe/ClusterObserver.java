@@ -86,6 +86,23 @@ public final class ClusterObserver {
         operations(wanted.cluster()));
   }
 
+  /** True if all members are healthy, and their agents would report it if that changed. */
+  public boolean isHealthyAndMonitored(ClusterView view) {
+    return view.etcd().endpoints().stream().allMatch(EtcdView.Endpoint::healthy)
+        && view.placements().stream().allMatch(this::isHealthyForAgent);
+  }
+
+  private boolean isHealthyForAgent(Placement member) {
+    return agents
+        .seen(member.host())
+        .filter(Agents.LastContact::connected)
+        .flatMap(Agents.LastContact::report)
+        .flatMap(
+            report ->
+                member.report().map(it -> report.healthyClusters().contains(it.id().cluster())))
+        .orElse(false);
+  }
+
   private EtcdView ask(ClusterName cluster, Map<HostName, Issued> issued) {
     Optional<EtcdAccess> access = access(cluster, issued);
     return access

@@ -67,6 +67,7 @@ public final class ClusterWorker {
   private volatile Optional<Problem> failure = Optional.empty();
   private Optional<RefusedStep> refusedStep = Optional.empty();
   private Optional<Step> underWay = Optional.empty();
+  private volatile Urgency urgency;
 
   /**
    * What the last turn observed and decided.
@@ -127,6 +128,7 @@ public final class ClusterWorker {
     this.lostMembers = executor.lostMemberReplacer();
     this.journal = new RolloutJournal(store, clock);
     this.clock = clock;
+    this.urgency = store.activity().open(name).isPresent() ? Urgency.ROLLOUT : Urgency.ATTENTION;
   }
 
   public Optional<Latest> latest() {
@@ -149,9 +151,28 @@ public final class ClusterWorker {
 
   /** Takes one turn. Synchronized, because two turns at a time could execute two steps. */
   public synchronized Pace turn() {
+    urgency = Urgency.ATTENTION.orHigher(urgency); // stays if the turn fails
     Pace pace = observeAndAct();
     failure = Optional.empty();
+    urgency =
+        pace == Pace.AT_ONCE ? Urgency.IMMEDIATE : latest.map(this::urgencyAfter).orElse(urgency);
     return pace;
+  }
+
+  Urgency urgency() {
+    return urgency;
+  }
+
+  private Urgency urgencyAfter(Latest turn) {
+    if (turn.decision() instanceof Decision.Done) {
+      return observer.isHealthyAndMonitored(turn.view()) ? Urgency.ROUTINE : Urgency.ATTENTION;
+    }
+    boolean isRunning =
+        journal
+            .openRollout(turn.cluster())
+            .filter(it -> it.state() == ActivityLog.RolloutState.RUNNING)
+            .isPresent();
+    return isRunning ? Urgency.ROLLOUT : Urgency.ATTENTION;
   }
 
   private Pace observeAndAct() {

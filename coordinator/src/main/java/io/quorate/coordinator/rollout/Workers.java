@@ -5,9 +5,12 @@ import io.quorate.common.error.Problem;
 import io.quorate.common.error.QuorateException;
 import io.quorate.common.model.ClusterName;
 import io.quorate.common.model.HostName;
+import io.quorate.coordinator.observe.Agents;
 import io.quorate.coordinator.plan.Step;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -21,9 +24,10 @@ import org.slf4j.LoggerFactory;
 /**
  * Runs the {@link ClusterWorker} of each cluster in a virtual thread of its own.
  *
- * <p>A worker takes its next turn when somebody wakes it, or after a pause. If a turn throws an
- * exception, the worker reports it ({@link #failure}) and repeats the turn after a pause, which
- * doubles each time. The other clusters are not affected.
+ * <p>A worker takes its next turn when somebody wakes it, or after a pause, but not before the
+ * {@link TurnSchedule} allows it. If a turn throws an exception, the worker reports it ({@link
+ * #failure}) and repeats the turn after a pause, which doubles each time. The other clusters are
+ * not affected.
  */
 public class Workers implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Workers.class);
@@ -39,6 +43,7 @@ public class Workers implements AutoCloseable {
   /** For each host, the workers whose last turn has observed it. */
   private final Map<HostName, Set<Running>> observersOfHost = new ConcurrentHashMap<>();
 
+  private final TurnSchedule schedule = new TurnSchedule();
   private volatile boolean closed;
 
   public Workers(Function<ClusterName, ClusterWorker> newWorker) {
@@ -54,24 +59,53 @@ public class Workers implements AutoCloseable {
     this.afterStep = afterStep;
   }
 
-  /** Wakes the worker of a cluster. Starts it first if there is none. */
+  /** Lets the worker of a cluster take a turn at once. Starts it first if there is none. */
   public void wake(ClusterName cluster) {
-    if (closed) {
-      return;
+    wake(cluster, Urgency.IMMEDIATE);
+  }
+
+  private void wake(ClusterName cluster, Urgency urgency) {
+    if (!closed) {
+      running.computeIfAbsent(cluster, this::start).wake(urgency);
     }
-    running.computeIfAbsent(cluster, this::start).wake();
   }
 
   /**
-   * Wakes only the workers of clusters that use this host. Every host reports every few seconds,
-   * and would otherwise keep all clusters busy.
+   * Lets the worker of a cluster take a turn soon, but after the more urgent clusters. Starts it
+   * first if there is none.
    */
-  public void wake(HostName host) {
-    observersOfHost.getOrDefault(host, Set.of()).forEach(Running::wake);
+  public void wakeSoon(ClusterName cluster) {
+    wake(cluster, Urgency.ATTENTION);
   }
 
-  public void wakeAll() {
-    running.values().forEach(Running::wake);
+  /**
+   * Starts the workers after a start of the coordinator. Only urgent turns are taken while the
+   * agents connect, because their handshakes need the processor.
+   */
+  public void resume(List<ClusterName> clusters, Duration untilAgentsAreBack) {
+    schedule.postpone(Urgency.ATTENTION, System.nanoTime() + untilAgentsAreBack.toNanos());
+    clusters.forEach(this::wakeSoon);
+  }
+
+  /** Wakes the workers of the clusters that use this host. */
+  public void hostReported(Agents.HostNews news) {
+    // By name, because a worker may not have observed its hosts yet.
+    news.troubled().stream()
+        .map(running::get)
+        .filter(Objects::nonNull)
+        .forEach(it -> it.wake(Urgency.TROUBLE));
+    Urgency urgency = news.hasChanged() ? Urgency.ATTENTION : Urgency.ROUTINE;
+    observersOf(news.host()).forEach(it -> it.wake(urgency));
+  }
+
+  /** True if a rollout is running in a cluster that uses this host. */
+  public boolean isInRollout(HostName host) {
+    return observersOf(host).stream()
+        .anyMatch(it -> it.worker.urgency().isAtLeast(Urgency.ROLLOUT));
+  }
+
+  private Set<Running> observersOf(HostName host) {
+    return observersOfHost.getOrDefault(host, Set.of());
   }
 
   public Optional<ClusterWorker.Latest> latest(ClusterName cluster) {
@@ -84,7 +118,7 @@ public class Workers implements AutoCloseable {
   }
 
   private Running start(ClusterName cluster) {
-    Running started = new Running(newWorker.apply(cluster));
+    Running started = new Running(newWorker.apply(cluster), schedule.new Reservations());
     started.thread =
         Thread.ofVirtual().name("cluster-" + cluster).start(() -> run(cluster, started));
     return started;
@@ -92,7 +126,7 @@ public class Workers implements AutoCloseable {
 
   private void run(ClusterName cluster, Running me) {
     Duration failurePause = FIRST_FAILURE_PAUSE;
-    while (!closed) {
+    while (me.awaitTurn() && !closed) {
       ClusterWorker.Pace pace;
       Duration pause;
       try {
@@ -128,7 +162,7 @@ public class Workers implements AutoCloseable {
     if (hosts.equals(me.hosts)) {
       return;
     }
-    me.hosts.forEach(host -> observersOfHost.getOrDefault(host, Set.of()).remove(me));
+    me.hosts.forEach(host -> observersOf(host).remove(me));
     hosts.forEach(
         host -> observersOfHost.computeIfAbsent(host, n -> ConcurrentHashMap.newKeySet()).add(me));
     me.hosts = Set.copyOf(hosts);
@@ -174,21 +208,25 @@ public class Workers implements AutoCloseable {
     private final ClusterWorker worker;
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();
-    private boolean woken;
+    private final TurnSchedule.Reservations reservations;
+    private Optional<Urgency> woken = Optional.empty();
     private Set<HostName> hosts = Set.of();
     private boolean ending;
     private volatile @org.jspecify.annotations.Nullable Thread thread;
 
-    private Running(ClusterWorker worker) {
+    private Running(ClusterWorker worker, TurnSchedule.Reservations reservations) {
+      this.reservations = reservations;
       this.worker = worker;
     }
 
     /** If a turn is running, the next one follows without a pause, so no change is missed. */
-    private void wake() {
+    private void wake(Urgency urgency) {
       lock.lock();
       try {
-        woken = true;
-        changed.signalAll();
+        if (woken.filter(before -> before.isAtLeast(urgency)).isEmpty()) {
+          woken = Optional.of(urgency);
+          changed.signalAll();
+        }
       } finally {
         lock.unlock();
       }
@@ -202,6 +240,28 @@ public class Workers implements AutoCloseable {
       } finally {
         lock.unlock();
       }
+    }
+
+    /** Waits until the schedule allows a turn. Returns false if the thread must end. */
+    private boolean awaitTurn() {
+      Urgency own = worker.urgency();
+      lock.lock();
+      try {
+        while (!ending) {
+          long left =
+              reservations.timeUntilTurn(own.orHigher(woken.orElse(own)), System.nanoTime());
+          if (left == 0) {
+            woken = Optional.empty();
+            return true;
+          }
+          long unused = changed.awaitNanos(left);
+        }
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+      } finally {
+        lock.unlock();
+      }
+      return false;
     }
 
     /** Returns false if the thread was interrupted and must end. */
@@ -221,10 +281,9 @@ public class Workers implements AutoCloseable {
       lock.lock();
       try {
         long left = longest.toNanos();
-        while (!ending && !(woken && untilWoken) && left > 0) {
+        while (!ending && !(woken.isPresent() && untilWoken) && left > 0) {
           left = changed.awaitNanos(left);
         }
-        woken = false;
         return true;
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();

@@ -13,6 +13,7 @@ import io.quorate.coordinator.apiv1.Requests;
 import io.quorate.coordinator.pki.Caller;
 import io.quorate.coordinator.plan.Intent;
 import io.quorate.coordinator.plan.Intents;
+import io.quorate.coordinator.rollout.ClusterWorker.Latest;
 import io.quorate.coordinator.service.adopt.Takeover;
 import io.quorate.coordinator.service.adopt.WatchedClusters;
 import io.quorate.coordinator.service.change.ClusterChanges;
@@ -27,6 +28,7 @@ import io.quorate.coordinator.store.ActivityLog;
 import io.quorate.coordinator.store.Clusters.Cluster;
 import io.quorate.coordinator.store.SetAside;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -38,6 +40,9 @@ import org.slf4j.LoggerFactory;
 /** Shows the status of clusters, plans changes and applies them. */
 public class ClusterService {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterService.class);
+
+  /** A list observes at most so many clusters that their workers have not observed yet. */
+  private static final int OBSERVED_FOR_LIST = 5;
 
   private final ServiceContext context;
   private final StatusViews statuses;
@@ -68,7 +73,16 @@ public class ClusterService {
 
   /** The status of all clusters, the worst first. */
   public List<ClusterStatus> all() {
-    return Stream.concat(context.store().clusters().list().stream().map(this::status), unreadable())
+    List<ClusterStatus> known = new ArrayList<>();
+    int unobserved = 0;
+    for (Cluster cluster : context.store().clusters().list()) {
+      Optional<Latest> last = context.lastObservation(cluster);
+      known.add(
+          last.isEmpty() && ++unobserved > OBSERVED_FOR_LIST
+              ? notObserved(cluster)
+              : status(cluster, last));
+    }
+    return Stream.concat(known.stream(), unreadable())
         .sorted(
             Comparator.comparing(ClusterStatus::health)
                 .reversed()
@@ -86,9 +100,23 @@ public class ClusterService {
                     .map(name -> statuses.unknown(name, finding(Code.Q3027, entry))));
   }
 
-  private ClusterStatus status(Cluster cluster) {
+  private ClusterStatus notObserved(Cluster cluster) {
+    Problem reason =
+        context
+            .workers()
+            .failure(cluster.name())
+            .orElseGet(
+                () ->
+                    Problem.of(
+                        Code.Q3001,
+                        "this coordinator has not observed %s yet".formatted(cluster.name()),
+                        "quorate status " + cluster.name()));
+    return statuses.unknown(cluster.name(), Finding.of(reason, ""));
+  }
+
+  private ClusterStatus status(Cluster cluster, Optional<Latest> known) {
     try {
-      return statuses.of(cluster);
+      return statuses.of(cluster, known.orElseGet(() -> context.latest(cluster)));
     } catch (RuntimeException e) {
       LOG.warn("the status of {} cannot be told: {}", cluster.name(), e.toString());
       return statuses.unknown(
@@ -117,7 +145,7 @@ public class ClusterService {
     return unreadable()
         .filter(status -> status.cluster().equals(cluster))
         .findFirst()
-        .orElseGet(() -> status(context.cluster(cluster)));
+        .orElseGet(() -> status(context.cluster(cluster), Optional.empty()));
   }
 
   /** The owner's cluster file at a revision; the newest by default. */

@@ -10,6 +10,7 @@ import io.quorate.coordinator.apiv1.CoordinatorsView.State;
 import io.quorate.coordinator.apiv1.Finding;
 import io.quorate.coordinator.store.etcd.Term;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -29,12 +30,13 @@ import java.util.stream.Stream;
 public record GroupService(
     Supplier<String> own, String version, Optional<Term> term, LongSupplier lackingCopies) {
 
-  /** The addresses of all coordinators, this one first. */
+  /** The addresses of all coordinators: this one first, and the absent ones last. */
   public List<String> addresses() {
     return Stream.concat(
             Stream.of(own.get()),
             term.stream().flatMap(it -> it.installation().coordinators().stream()))
         .distinct()
+        .sorted(Comparator.comparing(it -> describe(it).state() == State.ABSENT))
         .toList();
   }
 

@@ -44,9 +44,7 @@ public class ReleaseService {
    * the caller deletes the file.
    */
   public ReleaseView add(Path archive, Optional<String> expectedSha256, Caller by) {
-    ReleaseView added = view(intake.add(archive, expectedSha256, context.now(), by.name()));
-    context.workers().wakeAll();
-    return added;
+    return view(intake.add(archive, expectedSha256, context.now(), by.name()));
   }
 
   /**

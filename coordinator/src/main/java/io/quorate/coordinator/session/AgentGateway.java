@@ -20,6 +20,7 @@ import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServerRequest;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Optional;
 import java.util.function.BiConsumer;
@@ -122,7 +123,7 @@ public final class AgentGateway implements Agents, AutoCloseable {
   }
 
   private void tick() {
-    streams.tick(coordinators.get());
+    streams.announce(coordinators.get());
     tunnels.endUnlessConnected(streams::isConnected);
     JoinRefusals refusals = admission.enrolment().refusals();
     if (refusals.isSummaryDue()) {
@@ -140,6 +141,11 @@ public final class AgentGateway implements Agents, AutoCloseable {
   /** Keeps the connected agents informed about the addresses of all coordinators. */
   public void announce(Supplier<String> addresses) {
     coordinators = addresses;
+  }
+
+  /** How long it takes if all agents connect again. */
+  public Duration reconnectTime() {
+    return streams.reconnectTime();
   }
 
   public boolean isConnected(HostName host) {
@@ -196,8 +202,13 @@ public final class AgentGateway implements Agents, AutoCloseable {
    * The listener is called after each report, and when a host connects or disconnects. The calls
    * come from different threads.
    */
-  public void onReport(Consumer<HostName> listener) {
+  public void onReport(Consumer<HostNews> listener) {
     streams.reports().onReport(listener);
+  }
+
+  /** These hosts report their measurements every few seconds, however many hosts there are. */
+  public void askForFrequentReports(Predicate<HostName> hosts) {
+    streams.askForFrequentReports(hosts);
   }
 
   /**

@@ -39,9 +39,9 @@ import java.util.function.LongSupplier;
  *       has already obeyed a coordinator with a higher epoch (Q2001).
  *   <li>If a message exceeds the limits of {@link AgentMessages}, the stream ends (Q1319). No part
  *       of this message is used.
- *   <li>The coordinator sends a ping every {@link #PING}. The stream ends if the agent sends
- *       nothing for {@link #SILENCE}. A monotonic timer measures both times, so it does not matter
- *       if somebody changes the clock.
+ *   <li>The coordinator sends a ping every few seconds. The stream ends if the agent sends nothing
+ *       for {@link #SILENCE}. A monotonic timer measures both times, so it does not matter if
+ *       somebody changes the clock.
  *   <li>The memory is limited even if the agent reads slowly. Only the newest host configuration
  *       waits to be sent, and each operation waits only once. If more than {@link #WAITING}
  *       messages or operations wait, the stream ends. On the next stream, everything that is still
@@ -52,7 +52,6 @@ final class AgentStream {
   static final Duration PING = Duration.ofSeconds(3);
   static final Duration SILENCE = Duration.ofSeconds(12);
   static final int WAITING = 256;
-  static final int REPORT_MILLIS = 2_000;
 
   /** Sends messages to the agent. */
   interface Outlet {
@@ -104,7 +103,7 @@ final class AgentStream {
   private long pinged;
   private long nonce;
   private boolean asksForRenewal;
-  private String coordinators = "";
+  private Announcement announcement = Announcement.of("", 0);
 
   AgentStream(
       Parties parties, Outlet outlet, Listener listener, InstantSource clock, LongSupplier nanos) {
@@ -190,7 +189,7 @@ final class AgentStream {
                     .setProtocol(protocol.getAsInt())
                     .setEpoch(parties.epoch())
                     .setClockMillis(clock.millis())
-                    .setReportIntervalMillis(REPORT_MILLIS))
+                    .setReportIntervalMillis(announcement.reportIntervalMillis()))
             .build());
     listener.hello(this, hello);
   }
@@ -215,7 +214,9 @@ final class AgentStream {
                   Ping.newBuilder()
                       .setNonce(++nonce)
                       .setRenewCertificate(asksForRenewal)
-                      .setCoordinators(coordinators))
+                      .setCoordinators(announcement.coordinators())
+                      .setReportIntervalMillis(announcement.reportIntervalMillis())
+                      .setReconnectSpreadMillis(announcement.reconnectSpreadMillis()))
               .build());
     }
   }
@@ -237,9 +238,8 @@ final class AgentStream {
     asksForRenewal = asks;
   }
 
-  /** Each ping tells the agent these addresses. */
-  void announce(String addresses) {
-    coordinators = addresses;
+  void announce(Announcement newest) {
+    announcement = newest;
   }
 
   void openTunnel(OpenTunnel wish) {

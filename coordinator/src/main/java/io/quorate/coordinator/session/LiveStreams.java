@@ -25,6 +25,7 @@ import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import io.vertx.grpc.server.GrpcServerResponse;
 import java.io.IOException;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
@@ -72,6 +73,8 @@ final class LiveStreams {
   private final List<BiConsumer<HostName, OperationOutcome>> outcomes =
       new CopyOnWriteArrayList<>();
   private volatile Predicate<Operation> withheld = operation -> false;
+  private volatile Predicate<HostName> reportsFrequently = host -> false;
+  private volatile Announcement announcement;
 
   LiveStreams(
       Vertx vertx,
@@ -87,6 +90,7 @@ final class LiveStreams {
     this.identities = admission.identities();
     this.authorities = admission.authorities().sets();
     this.incarnation = incarnation;
+    this.announcement = Announcement.of("", store.hosts().count());
     this.clock = clock;
     this.documents =
         new HostConfigExchange(store, admission.authorities(), notes, incarnation.epoch(), clock);
@@ -106,6 +110,10 @@ final class LiveStreams {
 
   void withhold(Predicate<Operation> which) {
     withheld = which;
+  }
+
+  void askForFrequentReports(Predicate<HostName> hosts) {
+    reportsFrequently = hosts;
   }
 
   void open(Call.Caller caller, Call<FromAgent, ToAgent> call) {
@@ -142,8 +150,12 @@ final class LiveStreams {
     }
   }
 
-  void tick(String coordinators) {
-    live.values().forEach(one -> one.context.runOnContext(v -> one.tick(coordinators)));
+  void announce(String coordinators) {
+    announcement = Announcement.of(coordinators, store.hosts().count());
+  }
+
+  Duration reconnectTime() {
+    return Duration.ofMillis(announcement.reconnectSpreadMillis());
   }
 
   void abandon() {
@@ -171,7 +183,9 @@ final class LiveStreams {
     private final Context context;
     private final AgentStream stream;
     private final SessionCertificate certificate;
-    private final long helloTimer;
+
+    /** Each session has its own timer, so that not all pings are sent at the same moment. */
+    private long timer;
 
     /** A report that arrived before the hello was accepted. */
     private Optional<HostReport> early = Optional.empty();
@@ -192,8 +206,8 @@ final class LiveStreams {
               this,
               clock,
               System::nanoTime);
-      this.helloTimer =
-          vertx.setTimer(AgentStream.SILENCE.toMillis() + 1_000, late -> stream.tick());
+      this.timer = vertx.setTimer(announcement.tickMillis(), id -> tick());
+      stream.announce(announcement);
     }
 
     void begin() {
@@ -212,9 +226,13 @@ final class LiveStreams {
       stream.broken();
     }
 
-    void tick(String coordinators) {
-      stream.announce(coordinators);
-      certificate.check(stream, clock.instant(), live.size());
+    private void tick() {
+      timer = vertx.setTimer(announcement.tickMillis(), id -> tick());
+      stream.announce(
+          reportsFrequently.test(caller.host())
+              ? announcement.withFrequentReports()
+              : announcement);
+      certificate.check(stream, clock.instant(), live.size(), announcement.tickMillis());
       stream.tick();
     }
 
@@ -246,15 +264,15 @@ final class LiveStreams {
                   throw copied.get().asException();
                 }
                 documents.greet(caller.host(), hello);
-                return documents.current(caller.host());
+                return store.hostConfigs().current(caller.host(), incarnation.epoch());
               })
           .onSuccess(document -> believed(hello, document))
           .onFailure(this::failed);
     }
 
-    private void believed(Hello hello, Optional<SignedHostConfig> document) {
+    private void believed(Hello hello, HostConfig document) {
       HostName host = caller.host();
-      document.map(SignedHostConfig::config).ifPresent(this::assign);
+      assign(document);
       if (call.over()) {
         return;
       }
@@ -332,7 +350,12 @@ final class LiveStreams {
                           || isWatched(d.cluster()))
               .toList(),
           report.load(),
-          report.releases());
+          report.releases(),
+          assigned.stream()
+              .map(MemberConfig.Id::cluster)
+              .filter(report.healthyClusters()::contains)
+              .sorted()
+              .toList());
     }
 
     /** True if Quorate only watches the cluster, and one of its members is on this host. */
@@ -396,7 +419,7 @@ final class LiveStreams {
 
     @Override
     public void closed(AgentStream self, Optional<Problem> why) {
-      vertx.cancelTimer(helloTimer);
+      vertx.cancelTimer(timer);
       String reason = why.map(Problem::sentence).orElse("the connection ended");
       log.info("the stream of {} has ended: {}", caller.host(), reason);
       why.filter(problem -> TOLD.contains(problem.code())).ifPresent(this::tellPeople);

@@ -30,7 +30,7 @@ final class SessionCertificate {
   /** When it is this agent's turn: 0 for the first agent, 1 for the last one. */
   private final double turn = ThreadLocalRandom.current().nextDouble();
 
-  private long secondsOutdated;
+  private double secondsOutdated;
 
   SessionCertificate(X509Certificate certificate, AuthoritySets sets) {
     this.sets = sets;
@@ -38,15 +38,16 @@ final class SessionCertificate {
     this.notAfter = certificate.getNotAfter().toInstant();
   }
 
-  /** Ends the stream, or asks for a renewal, if necessary. Must be called every second. */
-  void check(AgentStream stream, Instant now, int connectedAgents) {
+  /** Ends the stream, or asks for a renewal, if necessary. */
+  void check(AgentStream stream, Instant now, int connectedAgents, int millisSinceLastCheck) {
     TrustedSets trusted = sets.trusted();
     if (now.isAfter(notAfter)) {
       stream.goodbye(Problem.of(Code.Q1206, "the agent's certificate has expired"));
     } else if (!trusted.contains(issuedWith.signer())) {
       stream.goodbye(AUTHORITY_REMOVED);
     } else {
-      secondsOutdated = trusted.equals(issuedWith) ? 0 : secondsOutdated + 1;
+      secondsOutdated =
+          trusted.equals(issuedWith) ? 0 : secondsOutdated + millisSinceLastCheck / 1e3;
       stream.askForRenewal(secondsOutdated > turn * connectedAgents / RENEWALS_PER_SECOND);
     }
   }

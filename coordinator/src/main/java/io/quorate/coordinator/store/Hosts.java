@@ -114,6 +114,10 @@ public final class Hosts {
     return hosts.all();
   }
 
+  public int count() {
+    return hosts.count();
+  }
+
   public Optional<Host> find(HostName name) {
     return hosts.get(name.value());
   }

@@ -6,8 +6,8 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -21,7 +21,7 @@ final class InMemoryRecords<T extends Record> {
   private final Kind<T> kind;
   private final StoreChanges changes;
   private final Function<T, Collection<String>> groups;
-  private final SortedMap<String, T> byId = new TreeMap<>();
+  private final NavigableMap<String, T> byId = new TreeMap<>();
   private final Map<String, SortedSet<String>> idsByGroup = new HashMap<>();
 
   /** The versions of the documents by key, also of documents that cannot be read. */
@@ -57,6 +57,10 @@ final class InMemoryRecords<T extends Record> {
 
   Optional<T> get(String id) {
     return changes.read(() -> Optional.ofNullable(byId.get(id)));
+  }
+
+  int count() {
+    return changes.read(byId::size);
   }
 
   /** Returns all records in the order of their ids. */

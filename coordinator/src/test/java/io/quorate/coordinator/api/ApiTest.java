@@ -227,4 +227,19 @@ class ApiTest {
       }
     }
   }
+
+  @Test
+  void aLargeAnswerArrivesWhole() {
+    // Each of these characters has two parts, which must not be sent in different pieces.
+    String name = Character.toString(0x1F600).repeat(20_000);
+    List<String> before = coordinator.services().hosts.names;
+    try {
+      coordinator.services().hosts.names = List.of(name, "x" + name, "xx" + name, "xxx" + name);
+      String answer = coordinator.get("/metrics").body();
+      assertTrue(answer.contains("xxx" + name));
+      assertEquals(-1, answer.indexOf('?'));
+    } finally {
+      coordinator.services().hosts.names = before;
+    }
+  }
 }

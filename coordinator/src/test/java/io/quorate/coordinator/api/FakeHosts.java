@@ -12,6 +12,7 @@ import java.util.Optional;
 
 /** Two hosts: node-1, and node-2, which carries members. */
 final class FakeHosts extends HostService {
+  volatile List<String> names = List.of("node-1", "node-2");
   private final Told told;
 
   @SuppressWarnings("NullAway") // every method that is called is replaced below
@@ -22,7 +23,7 @@ final class FakeHosts extends HostService {
 
   @Override
   public List<HostView> all() {
-    return told.answer("hosts", List.of(ViewSamples.host("node-1"), ViewSamples.host("node-2")));
+    return told.answer("hosts", names.stream().map(ViewSamples::host).toList());
   }
 
   @Override

@@ -44,6 +44,7 @@ import java.util.stream.Stream;
 public final class FakeServices {
   private final Path folder;
   private final Told told = new Told();
+  final FakeHosts hosts = new FakeHosts(told);
   private final FakeCatalogue catalogue;
   private final FakeOperators operators;
   private final FakeCertificates certificates;
@@ -67,7 +68,7 @@ public final class FakeServices {
         new Clusters(),
         new Rollouts(),
         new Members(),
-        new FakeHosts(told),
+        hosts,
         new FakeUpgrades(told, folder),
         new FakeAdoption(told),
         certificates,

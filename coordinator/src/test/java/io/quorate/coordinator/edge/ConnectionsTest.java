@@ -1,6 +1,7 @@
 package io.quorate.coordinator.edge;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.common.tls.TlsOptions;
@@ -11,11 +12,15 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -27,7 +32,8 @@ class ConnectionsTest {
   private record Server(Vertx vertx, int port) implements AutoCloseable {
     static Server start(Path folder, Duration lifetime) throws Exception {
       Authorities authorities = Authorities.open(folder.resolve("pki"), InstantSource.system());
-      Vertx vertx = Vertx.builder().withTransport(new Connections(lifetime).transport()).build();
+      Vertx vertx =
+          Vertx.builder().withTransport(new Connections(lifetime, lifetime).transport()).build();
       HttpServer server =
           vertx
               .createHttpServer(
@@ -78,6 +84,34 @@ class ConnectionsTest {
         Thread.sleep(20);
       }
     }
+  }
+
+  @Test
+  void newConnectionsReplaceSilentOnesButNotAHandshakeThatWasAnswered() throws Exception {
+    List<Socket> silent = new ArrayList<>();
+    try (Server server = Server.start(folder, Duration.ofMinutes(5));
+        Socket slow = server.connect("127.0.0.1")) {
+      slow.getOutputStream().write(clientHello());
+      slow.setSoTimeout(60_000);
+      assertTrue(slow.getInputStream().read() >= 0);
+      slow.setSoTimeout(1);
+      do {
+        silent.add(server.connect("127.0.0.1"));
+      } while (isOpen(silent.getFirst()));
+      assertThrows(SocketTimeoutException.class, () -> slow.getInputStream().readAllBytes());
+    } finally {
+      for (Socket each : silent) {
+        each.close();
+      }
+    }
+  }
+
+  private static byte[] clientHello() throws Exception {
+    SSLEngine engine = SSLContext.getDefault().createSSLEngine();
+    engine.setUseClientMode(true);
+    ByteBuffer hello = ByteBuffer.allocate(engine.getSession().getPacketBufferSize());
+    engine.wrap(ByteBuffer.allocate(0), hello);
+    return Arrays.copyOf(hello.array(), hello.position());
   }
 
   @Test

@@ -2,13 +2,17 @@ package io.quorate.coordinator.session;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.quorate.common.model.ClusterName;
 import io.quorate.common.model.HostFacts;
 import io.quorate.common.model.HostName;
 import io.quorate.common.model.HostReport;
 import io.quorate.coordinator.observe.Agents.LastContact;
+import io.quorate.coordinator.plan.Scenes;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
 class HostReportsTest {
@@ -49,6 +53,57 @@ class HostReportsTest {
 
   private static HostReport report(Instant clock) {
     return new HostReport(
-        1, clock, 1, 1, List.of(), List.of(), new HostReport.Load(0, 0, 0), List.of());
+        1, clock, 1, 1, List.of(), List.of(), new HostReport.Load(0, 0, 0), List.of(), List.of());
+  }
+
+  @Test
+  void newMeasurementsAreNoChangeButAnotherHealthIs() {
+    List<Boolean> changes = new ArrayList<>();
+    reports.connected(HOST, hello(START, 0));
+    reports.onReport(news -> changes.add(news.hasChanged()));
+    HostReport.Load load = new HostReport.Load(1, 1, 1);
+
+    reports.reported(HOST, report(START), START);
+    reports.reported(
+        HOST,
+        new HostReport(
+            2, START.plusSeconds(1), 1, 1, List.of(), List.of(), load, List.of(), List.of()),
+        START);
+    reports.reported(
+        HOST,
+        new HostReport(
+            3, START, 1, 1, List.of(), List.of(), load, List.of(), List.of(ClusterName.of("prod"))),
+        START);
+    reports.disconnected(HOST, START);
+
+    assertEquals(List.of(true, false, true, true), changes);
+  }
+
+  @Test
+  void aMemberThatIsNotHealthyAndALostAgentAreTroubleOnce() {
+    HostReport.Member member =
+        Scenes.running(Scenes.spec("3.5.30", "", 1)).placements().getFirst().report().orElseThrow();
+    Function<List<ClusterName>, HostReport> withHealthy =
+        healthy ->
+            new HostReport(
+                1,
+                START,
+                1,
+                1,
+                List.of(member),
+                List.of(),
+                new HostReport.Load(0, 0, 0),
+                List.of(),
+                healthy);
+    List<Boolean> trouble = new ArrayList<>();
+    reports.connected(HOST, hello(START, 0));
+    reports.onReport(news -> trouble.add(news.troubled().contains(Scenes.PROD)));
+
+    reports.reported(HOST, withHealthy.apply(List.of(Scenes.PROD)), START);
+    reports.reported(HOST, withHealthy.apply(List.of()), START);
+    reports.reported(HOST, withHealthy.apply(List.of()), START);
+    reports.disconnected(HOST, START);
+
+    assertEquals(List.of(false, true, false, true), trouble);
   }
 }

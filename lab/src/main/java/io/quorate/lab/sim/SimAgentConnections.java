@@ -102,7 +102,8 @@ final class SimAgentConnections implements Agents {
             .toList(),
         report.disks(),
         report.load(),
-        report.releases());
+        report.releases(),
+        report.healthyClusters());
   }
 
   @Override

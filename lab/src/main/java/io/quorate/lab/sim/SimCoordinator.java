@@ -113,6 +113,11 @@ final class SimCoordinator {
     }
 
     @Override
+    public void wakeSoon(ClusterName cluster) {
+      wake(cluster);
+    }
+
+    @Override
     public Optional<ClusterWorker.Latest> latest(ClusterName cluster) {
       return worker.latest();
     }

@@ -66,6 +66,7 @@ final class FakeHost implements HostAgent {
             List.of(),
             List.of(),
             new HostReport.Load(0, 1, 1),
+            List.of(),
             List.of()));
   }
 

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorate.agent.session.Endpoint;
 import io.quorate.common.error.Code;
 import io.quorate.common.model.HostConfig;
 import io.quorate.common.model.HostName;
@@ -16,6 +17,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.net.NetServer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -27,6 +29,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -61,6 +64,34 @@ class LinkTest {
         () -> wire.gateway.seen(NODE).flatMap(link -> link.report()).isPresent());
     assertTrue(wire.gateway.seen(NODE).orElseThrow().connected());
     assertEquals("127.0.0.1", wire.gateway.seen(NODE).orElseThrow().address());
+  }
+
+  @Test
+  void aCoordinatorThatClosesNewConnectionsIsTriedFourTimesBeforeTheNextOne() throws Exception {
+    AtomicInteger attempts = new AtomicInteger();
+    NetServer busy =
+        wire.vertx
+            .createNetServer()
+            .connectHandler(
+                socket -> {
+                  attempts.incrementAndGet();
+                  socket.close();
+                })
+            .listen(0, "127.0.0.1")
+            .await();
+    FakeHost host = new FakeHost();
+    Wire.Agent agent =
+        wire.agent(
+            wire.vertx,
+            "node-1",
+            host,
+            List.of(new Endpoint("127.0.0.1", busy.actualPort()), wire.endpoint()));
+    try {
+      taken(host.documents);
+      assertTrue(attempts.get() >= 4, attempts::toString);
+    } finally {
+      agent.close();
+    }
   }
 
   @Test

@@ -199,9 +199,12 @@ final class Wire {
 
   /** Of an agent's own process, which may end before the coordinator does. */
   Agent agent(Vertx process, String host, FakeHost fake) {
+    return agent(process, host, fake, List.of(endpoint()));
+  }
+
+  Agent agent(Vertx process, String host, FakeHost fake, List<Endpoint> endpoints) {
     Identity identity = files(host).load().orElseGet(() -> join(host, token(host)));
-    Coordinators coordinators =
-        new Coordinators(process, files(host), identity, List.of(endpoint()));
+    Coordinators coordinators = new Coordinators(process, files(host), identity, endpoints);
     CoordinatorLink link =
         new CoordinatorLink(
             process,

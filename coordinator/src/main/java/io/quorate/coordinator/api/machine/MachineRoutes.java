@@ -29,14 +29,19 @@ public final class MachineRoutes {
             .role(Role.VIEWER)
             .summary("Numbers for Prometheus")
             .givesText(METRICS)
-            .answers(ask -> Answer.text(METRICS, Metrics.page(services, version))));
+            .answers(
+                ask -> Answer.large(() -> Answer.text(METRICS, Metrics.page(services, version)))));
     routes.add(
         Route.get("/sd/prometheus")
             .role(Role.VIEWER)
             .summary("Every etcd member as a target, for Prometheus' HTTP service discovery")
             .givesText(Answer.JSON)
             .answers(
-                ask -> Answer.text(Answer.JSON, ServiceDiscovery.page(services.clusters().all()))));
+                ask ->
+                    Answer.large(
+                        () ->
+                            Answer.text(
+                                Answer.JSON, ServiceDiscovery.page(services.clusters().all())))));
     List<Route> described = new ArrayList<>(others);
     described.addAll(routes);
     Route own =

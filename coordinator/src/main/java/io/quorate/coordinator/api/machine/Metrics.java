@@ -39,6 +39,10 @@ final class Metrics {
         "quorate_coordinator_authority_not_after_timestamp_seconds",
         "When the coordinator's own certificate authorities expire.",
         seconds(services.coordinator().notAfter()));
+    metrics.out.gauge(
+        "quorate_coordinator_findings",
+        "Warnings about the coordinators: one is absent, or files have too few copies.",
+        services.group().list().findings().size());
     metrics.hosts(services.hosts().all());
     metrics.checks(services.clusters().checkFailures());
     for (ClusterStatus cluster : services.clusters().all()) {
@@ -49,7 +53,7 @@ final class Metrics {
       services.rollouts().latest(cluster.cluster()).ifPresent(metrics::rollout);
       metrics.snapshots(cluster.cluster(), services.snapshots().of(cluster.cluster()));
     }
-    return metrics.out.text();
+    return metrics.out.finish();
   }
 
   private void hosts(List<HostView> hosts) {
@@ -190,6 +194,14 @@ final class Metrics {
           "state",
           Records.word(health));
     }
+    if (status.health() != ClusterStatus.Health.UNKNOWN) {
+      out.gauge(
+          "quorate_cluster_observed_timestamp_seconds",
+          "When the coordinator last asked the members.",
+          seconds(status.observed()),
+          "etcd_cluster",
+          name);
+    }
     ClusterStatus.Quorum quorum = status.quorum();
     cluster("quorate_cluster_voters", "Voting members.", quorum.voters(), name);
     // Without its agent, nothing is known about a watched member. That must not cause an alert.
@@ -197,7 +209,7 @@ final class Metrics {
         !status.watched()
             || status.members().stream()
                 .noneMatch(member -> member.state() == ClusterStatus.State.UNKNOWN);
-    if (isKnown) {
+    if (isKnown && quorum.voters() > 0) {
       cluster("quorate_cluster_voters_healthy", "Those that are well.", quorum.healthy(), name);
       cluster(
           "quorate_cluster_failure_tolerance",

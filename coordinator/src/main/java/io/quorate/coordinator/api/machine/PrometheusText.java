@@ -6,16 +6,15 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.SequencedMap;
 
 /**
  * Writes metrics in the text format of Prometheus. Metrics appear in the order in which they were
  * first added, each with all its samples.
  */
 final class PrometheusText {
-  private record Family(String type, String help, List<String> samples) {}
 
-  private final Map<String, Family> families = new LinkedHashMap<>();
+  private final SequencedMap<String, StringBuilder> families = new LinkedHashMap<>();
 
   /**
    * Adds a sample of a gauge.
@@ -44,7 +43,7 @@ final class PrometheusText {
    */
   void histogram(
       String name, String help, Buckets buckets, List<Long> counts, double sum, String... labels) {
-    Family family = family(name, "histogram", help);
+    StringBuilder family = family(name, "histogram", help);
     long cumulative = 0;
     for (int i = 0; i < counts.size(); i++) {
       cumulative += counts.get(i);
@@ -69,7 +68,7 @@ final class PrometheusText {
   }
 
   private static String plain(double value) {
-    return new BigDecimal(value)
+    return BigDecimal.valueOf(value)
         .setScale(6, RoundingMode.HALF_UP)
         .stripTrailingZeros()
         .toPlainString();
@@ -79,12 +78,15 @@ final class PrometheusText {
     add(family(name, "gauge", help), name, value, labels);
   }
 
-  private Family family(String name, String type, String help) {
-    return families.computeIfAbsent(name, first -> new Family(type, help, new ArrayList<>()));
+  private StringBuilder family(String name, String type, String help) {
+    return families.computeIfAbsent(
+        name,
+        first ->
+            new StringBuilder("# HELP %s %s\n# TYPE %s %s\n".formatted(name, help, name, type)));
   }
 
-  private static void add(Family family, String name, String value, String... labels) {
-    StringBuilder sample = new StringBuilder(name);
+  private static void add(StringBuilder family, String name, String value, String... labels) {
+    StringBuilder sample = family.append(name);
     for (int i = 0; i < labels.length; i += 2) {
       sample
           .append(i == 0 ? '{' : ',')
@@ -93,19 +95,18 @@ final class PrometheusText {
           .append(escaped(labels[i + 1]))
           .append('"');
     }
-    sample.append(labels.length > 0 ? "} " : " ").append(value);
-    family.samples().add(sample.toString());
+    sample.append(labels.length > 0 ? "} " : " ").append(value).append('\n');
   }
 
-  String text() {
-    StringBuilder text = new StringBuilder();
-    families.forEach(
-        (name, family) -> {
-          text.append("# HELP ").append(name).append(' ').append(family.help()).append('\n');
-          text.append("# TYPE ").append(name).append(' ').append(family.type()).append('\n');
-          family.samples().forEach(sample -> text.append(sample).append('\n'));
-        });
-    return text.toString();
+  /**
+   * Takes the metrics out one after the other, so that a large page is never in memory three times.
+   */
+  String finish() {
+    List<String> parts = new ArrayList<>();
+    while (!families.isEmpty()) {
+      parts.add(families.pollFirstEntry().getValue().toString());
+    }
+    return String.join("", parts);
   }
 
   private static String escaped(String value) {

@@ -33,7 +33,7 @@ public final class ClusterRoutes {
             .role(Role.VIEWER)
             .summary("How all clusters are, worst first")
             .gives(ClusterStatus.All.class)
-            .answers(ask -> Answer.of(all(clusters, coordinator, group))),
+            .answers(ask -> Answer.large(() -> Answer.of(all(clusters, coordinator, group)))),
         Route.get("/v1/clusters/{cluster}")
             .role(Role.VIEWER)
             .summary("How one cluster is, with its members")

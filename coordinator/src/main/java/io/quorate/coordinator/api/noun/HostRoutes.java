@@ -27,7 +27,7 @@ public final class HostRoutes {
             .role(Role.VIEWER)
             .summary("All hosts")
             .gives(HostView.All.class)
-            .answers(ask -> Answer.of(new HostView.All(service.all()))),
+            .answers(ask -> Answer.large(() -> Answer.of(new HostView.All(service.all())))),
         Route.get("/v1/hosts/{host}")
             .role(Role.VIEWER)
             .summary("One host: facts, disks, members")

@@ -7,6 +7,7 @@ import io.quorate.coordinator.apiv1.codec.ApiJson;
 import io.quorate.coordinator.edge.PeerCertificates;
 import io.quorate.coordinator.pki.Caller;
 import io.vertx.core.Context;
+import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
@@ -45,6 +46,8 @@ import org.slf4j.LoggerFactory;
 public final class Dispatcher {
   private static final Logger LOG = LoggerFactory.getLogger(Dispatcher.class);
   private static final long LARGEST_BODY = 2 * 1024 * 1024;
+
+  private static final int PIECE = 256 * 1024;
 
   private static final Duration BODY_DEADLINE = Duration.ofSeconds(30);
   private static final Duration UPLOAD_DEADLINE = Duration.ofMinutes(30);
@@ -265,6 +268,24 @@ public final class Dispatcher {
   }
 
   /**
+   * Sends a large text in pieces. Otherwise it would be in memory three times: as text, as bytes,
+   * and encrypted.
+   */
+  private static Future<Void> send(HttpServerResponse response, String text, int start) {
+    if (response.closed()) {
+      return Future.failedFuture("the client has disconnected");
+    }
+    if (text.length() - start <= PIECE) {
+      return response.end(text.substring(start));
+    }
+    if (start == 0) {
+      response.setChunked(true);
+    }
+    int end = start + PIECE - (Character.isLowSurrogate(text.charAt(start + PIECE)) ? 1 : 0);
+    return response.write(text.substring(start, end)).compose(written -> send(response, text, end));
+  }
+
+  /**
    * Sends the answer. Runs {@code end} when the client has received the answer or has disconnected.
    */
   private static void reply(HttpServerRequest request, Answer answer, Runnable end) {
@@ -282,8 +303,7 @@ public final class Dispatcher {
     if (!hangUp && !request.isEnded()) {
       request.resume();
     }
-    response
-        .end(answer.body())
+    send(response, answer.body(), 0)
         .onComplete(
             written -> {
               end.run();

@@ -7,6 +7,7 @@ import io.quorate.coordinator.apiv1.Finding;
 import io.quorate.coordinator.apiv1.codec.Records;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 
@@ -48,6 +49,12 @@ public final class StatusScreen {
           .end();
     }
     table.draw(paper);
+    Instant oldest = Collections.min(clusters.stream().map(ClusterStatus::observed).toList());
+    if (Duration.between(oldest, paper.now()).compareTo(STALE) > 0) {
+      paper.line(
+          "Some clusters were last observed %s. To observe one now: quorate status CLUSTER"
+              .formatted(HumanFormat.ago(oldest, paper.now())));
+    }
     for (ClusterStatus each : clusters) {
       each.findings()
           .forEach(

@@ -1,8 +1,13 @@
 package io.quorate.coordinator.etcd.live;
 
+import io.quorate.common.pki.Certificates;
+import io.quorate.common.pki.Credentials;
+import io.quorate.common.pki.Keys;
+import io.quorate.common.tls.TlsOptions;
 import io.quorate.coordinator.etcd.EtcdAccess;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpClientOptions;
+import io.vertx.core.net.KeyCertOptions;
 import io.vertx.core.net.PemKeyCertOptions;
 import io.vertx.core.net.PemTrustOptions;
 import java.net.URI;
@@ -21,10 +26,20 @@ final class EtcdTlsOptions {
         .setEnabledSecureTransportProtocols(Set.of(TLS_1_3, TLS_1_2))
         .setVerifyHost(true)
         .setTrustOptions(new PemTrustOptions().addCertValue(Buffer.buffer(tls.authorities())))
-        .setKeyCertOptions(
-            new PemKeyCertOptions()
-                .addCertValue(Buffer.buffer(tls.certificate()))
-                .addKeyValue(Buffer.buffer(tls.key())));
+        .setKeyCertOptions(keyCert(tls));
+  }
+
+  private static KeyCertOptions keyCert(EtcdAccess.Tls tls) {
+    try {
+      return TlsOptions.keyCert(
+          new Credentials(Keys.privateFromPem(tls.key()), Certificates.fromPem(tls.certificate())));
+    } catch (IllegalArgumentException e) {
+      // The owner may have supplied the key for the store. Vert.x is slower, but knows more
+      // formats, and reports a damaged key with each call.
+      return new PemKeyCertOptions()
+          .addCertValue(Buffer.buffer(tls.certificate()))
+          .addKeyValue(Buffer.buffer(tls.key()));
+    }
   }
 
   /** Returns the host, without the brackets of a literal IPv6 address. */

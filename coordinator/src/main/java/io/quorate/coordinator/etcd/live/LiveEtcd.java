@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * Observes and changes real etcd clusters.
  *
  * <ul>
- *   <li>All requests use connections that stay open.
+ *   <li>All requests use connections that stay open for the next request.
  *   <li>A change is sent to one member only. All members are asked for their status first, to
  *       choose this member. It is the leader if possible: the leader always knows the state of the
  *       others, and older followers lose requests that they have to forward. Only a removal goes to
@@ -59,7 +59,7 @@ public final class LiveEtcd implements EtcdAdmin {
    */
   public LiveEtcd(Vertx vertx, Deadlines deadlines, Supplier<Optional<String>> objection) {
     this.objection = objection;
-    this.connections = new EtcdChannels(vertx);
+    this.connections = new EtcdChannels(vertx, deadlines.change().plus(deadlines.observation()));
     this.poller = new MemberPoller(connections);
     this.authentication = new Authentication(connections);
     this.deadlines = deadlines;
@@ -67,7 +67,6 @@ public final class LiveEtcd implements EtcdAdmin {
 
   @Override
   public EtcdView observe(EtcdAccess access, Instant now) {
-    connections.keepOnly(access);
     Deadline deadline = Deadline.in(deadlines.observation());
     MemberPoller.Said said = poller.everything(access, deadline);
     List<EtcdAnswer> answers = said.answers();

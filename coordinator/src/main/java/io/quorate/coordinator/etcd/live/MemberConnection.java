@@ -2,6 +2,7 @@ package io.quorate.coordinator.etcd.live;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import io.quorate.common.tls.TlsOptions;
 import io.quorate.coordinator.etcd.EtcdAccess;
 import io.quorate.coordinator.etcd.EtcdRefusal;
 import io.quorate.coordinator.etcd.rpc.AlarmRequest;
@@ -155,17 +156,20 @@ final class MemberConnection implements AutoCloseable {
             ? SocketAddress.domainSocketAddress(url.getPath())
             : SocketAddress.inetSocketAddress(url.getPort(), EtcdTlsOptions.host(url));
     tls.ifPresent(material -> EtcdTlsOptions.apply(material, options));
+    HttpClientOptions http2 =
+        new HttpClientOptions(options)
+            .setProtocolVersion(HttpVersion.HTTP_2)
+            .setHttp2ClearTextUpgrade(false)
+            .setUseAlpn(tls.isPresent());
+    // With TLS, etcd serves gRPC and /version on one connection, which saves a handshake. Without
+    // TLS it needs HTTP/1.1 for /version.
+    boolean sharesConnection =
+        tls.isPresent() && limits.getMaxMessageSize() == GrpcClientOptions.DEFAULT_MAX_MESSAGE_SIZE;
+    http = vertx.createHttpClient(TlsOptions.releasedOnClose(sharesConnection ? http2 : options));
     grpc =
-        GrpcClient.client(
-            vertx,
-            limits,
-            new HttpClientOptions(options)
-                .setProtocolVersion(HttpVersion.HTTP_2)
-                .setHttp2ClearTextUpgrade(false)
-                .setUseAlpn(tls.isPresent()));
-    http =
-        vertx.createHttpClient(
-            new HttpClientOptions(options).setProtocolVersion(HttpVersion.HTTP_1_1));
+        sharesConnection
+            ? GrpcClient.client(vertx, http)
+            : GrpcClient.client(vertx, limits, TlsOptions.releasedOnClose(http2));
   }
 
   private static HttpClientOptions options() {
@@ -301,6 +305,7 @@ final class MemberConnection implements AutoCloseable {
                         .setServer(address)
                         .setMethod(HttpMethod.GET)
                         .setHost(address.isInetSocket() ? address.host() : "localhost")
+                        .setPort(address.isInetSocket() ? address.port() : 80)
                         .setURI("/version"))
                 .compose(request -> request.send().compose(HttpClientResponse::body))
                 .map(buffer -> buffer.toString()),

@@ -5,6 +5,8 @@ import io.quorate.common.error.Problem;
 import io.quorate.common.model.ClusterName;
 import io.quorate.coordinator.observe.Agents;
 import io.quorate.coordinator.observe.ClusterObserver;
+import io.quorate.coordinator.plan.ClusterView;
+import io.quorate.coordinator.plan.Decision;
 import io.quorate.coordinator.rollout.ClusterWorker.Latest;
 import io.quorate.coordinator.rollout.Workers;
 import io.quorate.coordinator.spec.ClusterSpec;
@@ -13,9 +15,11 @@ import io.quorate.coordinator.store.Clusters.Cluster;
 import io.quorate.coordinator.store.SetAside;
 import io.quorate.coordinator.store.Store;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.HexFormat;
+import java.util.Optional;
 import java.util.function.IntFunction;
 
 /** What all services need to do their work. */
@@ -27,6 +31,7 @@ public record ServiceContext(
     InstantSource clock,
     IntFunction<String> ids) {
   private static final SecureRandom RANDOM = new SecureRandom();
+  private static final Duration RECENT = Duration.ofSeconds(7);
 
   /**
    * @param ids creates a new id of so many bytes. The simulator has its own, so that a history can
@@ -115,21 +120,24 @@ public record ServiceContext(
     return spec;
   }
 
-  /**
-   * Returns what the worker saw last, or looks at the cluster now if the worker has not done so.
-   */
-  public Latest latest(Cluster cluster) {
+  /** Returns what the worker saw last. With many clusters, that can be some minutes ago. */
+  public Optional<Latest> lastObservation(Cluster cluster) {
     return workers
         .latest(cluster.name())
-        .filter(l -> l.cluster().intent().revision() == cluster.intent().revision())
-        .orElseGet(
-            () ->
-                new Latest(
-                    cluster,
-                    observer.view(cluster.spec(), cluster.intent()),
-                    new io.quorate.coordinator.plan.Decision.Done(),
-                    java.util.Optional.empty(),
-                    now()));
+        .filter(l -> l.cluster().intent().revision() == cluster.intent().revision());
+  }
+
+  /** Returns what the worker saw last. If that is not recent, it looks at the cluster now. */
+  public Latest latest(Cluster cluster) {
+    Optional<Latest> last = lastObservation(cluster);
+    if (last.isPresent() && last.get().view().now().plus(RECENT).isAfter(now())) {
+      return last.get();
+    }
+    // The list of clusters and the metrics must not contradict this answer for long.
+    last.ifPresent(old -> workers.wakeSoon(cluster.name()));
+    ClusterView view = observer.view(cluster.spec(), cluster.intent());
+    return last.map(it -> new Latest(it.cluster(), view, it.decision(), it.underWay(), it.since()))
+        .orElseGet(() -> new Latest(cluster, view, new Decision.Done(), Optional.empty(), now()));
   }
 
   /** Returns a random text that nobody can guess. */

@@ -49,7 +49,8 @@ public final class RolloutViews {
   }
 
   private RolloutView underWay(Rollout rollout, Cluster cluster) {
-    Latest latest = context.latest(cluster);
+    // Do not ask etcd if that can be avoided: the metrics contain the rollouts of all clusters.
+    Latest latest = context.lastObservation(cluster).orElseGet(() -> context.latest(cluster));
     List<RolloutView.Step> begun = begunSteps(rollout);
     List<Step> next = nextSteps(begun, cluster, latest);
     List<RolloutView.Step> all = new ArrayList<>(begun);

@@ -50,8 +50,7 @@ public final class StatusViews {
     this.firstAuthorityEnd = firstAuthorityEnd;
   }
 
-  public ClusterStatus of(Cluster cluster) {
-    Latest latest = context.latest(cluster);
+  public ClusterStatus of(Cluster cluster, Latest latest) {
     ClusterView view = latest.view();
     Situation situation = new Situation(cluster.spec(), view);
     List<ClusterStatus.Member> members = new ArrayList<>();
