@@ -16,6 +16,7 @@ public final class BenchMain {
           new ReplaceBench(),
           new SnapshotBench(),
           new JoinBench(),
+          new FleetBench(),
           new CliBench(),
           new PackagesBench());
 
