@@ -32,6 +32,7 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -43,7 +44,7 @@ class SeveralCoordinatorsTest {
   @TempDir private Path folder;
   private final EtcdForStore etcd = new EtcdForStore("3.5");
   private final List<String> addresses =
-      Stream.generate(() -> "127.0.0.1:" + Ports.free()).limit(3).toList();
+      Stream.generate(() -> "127.0.0.1:" + Ports.free()).limit(5).sorted().toList();
   private final Map<Integer, Runnable> running = new HashMap<>();
 
   @BeforeEach
@@ -101,6 +102,32 @@ class SeveralCoordinatorsTest {
     assertRefused("has moved from etcd to SQLite", holder);
     daemon(successor);
     assertContains(quorate(0, "release", "list"), "3.5.99");
+    quorate(0, "audit", "verify");
+  }
+
+  @Test
+  @Tag("soak")
+  void fiveCoordinatorsDeleteUnusedCopiesAndWorkDownToTheLastOne() throws Exception {
+    daemon(0, "--copies=5");
+    awaitListed(0, "active");
+    List<Integer> others = List.of(1, 2, 3, 4);
+    for (int other : others) {
+      quorate(0, "coordinator", "add", addresses.get(other));
+      copyFilesTo(other);
+      daemon(other);
+      awaitListed(other, "standby");
+    }
+    quorate(0, "release", "add", ReleaseArchives.smallRelease(folder).toString());
+    RunningCoordinator.until("five copies", () -> others.stream().allMatch(this::hasRelease));
+    quorate(0, "release", "remove", "3.5.99", "-y");
+    RunningCoordinator.until("no copy", () -> others.stream().noneMatch(this::hasRelease));
+
+    for (int number = 0; number < 4; number++) {
+      stop(number);
+      awaitListed(number, "absent");
+      // Agents try the coordinators in this order too.
+      awaitListed(number + 1, "active");
+    }
     quorate(0, "audit", "verify");
   }
 

@@ -19,7 +19,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /** When a spare takes over by itself, and when a person must. */
-class AutomaticReplacementTest {
+public class AutomaticReplacementTest {
   private static final String POLICY = "spares: [node-5, node-4]\nreplaceAfter: 30m\n";
   private static final ClusterSpec SPEC = Scenes.spec("3.5.30", POLICY, 1, 2, 3);
 
@@ -132,7 +132,7 @@ class AutomaticReplacementTest {
         verdict::toString);
   }
 
-  private static ClusterView gone(ClusterView view, int n, Duration since) {
+  public static ClusterView gone(ClusterView view, int n, Duration since) {
     return away(silent(view, n, since), n, since);
   }
 

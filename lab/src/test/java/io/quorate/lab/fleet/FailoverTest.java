@@ -245,6 +245,11 @@ class FailoverTest {
   @Order(Integer.MAX_VALUE - 1)
   @ValueSource(strings = {"+10m", "-10m"})
   void theClockOfTheNextCoordinatorDiffers(String offset) {
+    Await.until(
+        "the certificates of the hosts are valid for a slow clock",
+        Await.PATIENCE,
+        () -> offset.startsWith("+") || Instant.now().isAfter(joined.plus(Duration.ofMinutes(10))),
+        () -> "");
     List<LabHost> standbys = coordinators.others(coordinators.awaitCalm());
     try {
       for (LabHost host : standbys) {
@@ -270,14 +275,10 @@ class FailoverTest {
             failover("stop, clock " + offset, active, 15, () -> systemctl(active, "stop"));
             systemctl(active, "start");
           });
-      // For a slow clock, the certificates of hosts that have just joined are not valid yet. Then
-      // that coordinator steps down.
-      if (offset.startsWith("+") || Instant.now().isAfter(joined.plus(Duration.ofMinutes(14)))) {
-        assertEquals(
-            600,
-            Math.abs(fleet.json("host", "describe", "h4").getDouble("clockOffsetSeconds")),
-            20);
-      }
+      assertEquals(
+          offset.startsWith("+") ? -600 : 600,
+          fleet.json("host", "describe", "h4").getDouble("clockOffsetSeconds"),
+          20);
     } finally {
       standbys.forEach(host -> configure(host, "clock", ""));
       standbys.forEach(host -> systemctl(host, "restart"));
@@ -300,6 +301,21 @@ class FailoverTest {
     fleet.client("store");
     coordinators.hosts().forEach(host -> systemctl(host, "restart"));
     coordinators.awaitCalm();
+  }
+
+  @Test
+  void theKeyCanBeACredentialOfSystemd() {
+    LabHost standby = coordinators.others(coordinators.awaitCalm()).getFirst();
+    shell(standby, "mv " + DATA + "/store.key /root/store.key");
+    try {
+      configure(standby, "key", "LoadCredential=store.key:/root/store.key");
+      systemctl(standby, "restart");
+      coordinators.awaitCalm();
+    } finally {
+      shell(standby, "mv /root/store.key " + DATA);
+      configure(standby, "key", "");
+      systemctl(standby, "restart");
+    }
   }
 
   @Test
