@@ -68,6 +68,20 @@
         <tests.left.out>soak</tests.left.out>
         <tests.patience>3000</tests.patience>
       </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration>
+              <environmentVariables>
+                <!-- The better compiler does not pay for coordinators that run a few minutes. The long tests use it. -->
+                <QUORATE_JAVA_OPTIONS>-XX:TieredStopAtLevel=1</QUORATE_JAVA_OPTIONS>
+              </environmentVariables>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
     <profile>
       <!-- What takes too long for every build; the lab's tests, too. -->

@@ -80,7 +80,17 @@ class SimulationTest {
 
   @Test
   void aSeedIsAWholeHistory() {
-    Stream.of(Scenario.values())
+    areRepeatable(Scenario.REPLACE, Scenario.RECOVER);
+  }
+
+  @Test
+  @Tag("soak")
+  void aSeedIsAWholeHistoryInEveryScenario() {
+    areRepeatable(Scenario.values());
+  }
+
+  private static void areRepeatable(Scenario... scenarios) {
+    Stream.of(scenarios)
         .parallel()
         .forEach(
             scenario ->

@@ -30,7 +30,7 @@ public final class Loopback implements AutoCloseable {
   private final Map<String, Process> agents = new HashMap<>();
 
   Loopback(Path directory) throws IOException {
-    this(directory, "");
+    this(directory, "-XX:TieredStopAtLevel=1"); // the better compiler does not pay in a short test
   }
 
   /** The options are for the coordinator's Java. */
