@@ -33,8 +33,8 @@ final class Backoff {
   }
 
   /**
-   * The first wait after a stream has ended, which may have happened to all agents. Many agents
-   * also leave the next coordinator the time to start.
+   * The first wait after a stream has ended, which may have happened to all agents. In a large
+   * fleet, the wait also gives the next coordinator time to start.
    */
   Duration afterLostStream() {
     spreadCeiling = spread / 8;

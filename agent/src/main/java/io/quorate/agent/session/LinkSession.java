@@ -112,8 +112,8 @@ final class LinkSession {
 
   void begin(Hello hello) {
     if (state == State.CLOSED) {
-      outlet.end(); // the agent has stopped waiting for this stream, and a hello would replace its
-      // next one
+      // The agent has stopped waiting for this stream. A hello would replace its next stream.
+      outlet.end();
     } else {
       outlet.write(FromAgent.newBuilder().setHello(hello).build());
     }

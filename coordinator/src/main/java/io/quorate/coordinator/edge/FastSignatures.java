@@ -13,9 +13,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lets AWS-LC make and check the ECDSA signatures of this process. With the JDK's own code they are
- * most of the work for a new connection, and 10,000 agents would need minutes to come back. Keys,
- * certificates and TLS remain the JDK's.
+ * Lets AWS-LC make and check the ECDSA signatures of this process. That saves processor time for
+ * each new connection, which matters when thousands of agents connect at once. Keys, certificates
+ * and TLS remain the JDK's.
  */
 public final class FastSignatures extends Provider {
   @Serial private static final long serialVersionUID = 1L;
