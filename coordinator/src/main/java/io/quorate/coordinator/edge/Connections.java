@@ -8,7 +8,6 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.channel.ChannelPromise;
 import io.netty.channel.DefaultMaxMessagesRecvByteBufAllocator;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.ReferenceCountUtil;
@@ -24,12 +23,16 @@ import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.Arrays;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
 import java.util.WeakHashMap;
 import javax.net.ssl.SSLPeerUnverifiedException;
@@ -43,14 +46,14 @@ import org.jspecify.annotations.Nullable;
  * <ol>
  *   <li><b>Memory:</b> there are at most {@link #STRANGERS} connections of strangers, the
  *       coordinator reads at most {@link #BYTES} from each, and closes each after {@link
- *       #LIFETIME}. That is enough to join, and bounds the memory whatever a stranger sends or
- *       withholds.
- *   <li><b>Access:</b> if all places are taken, a new connection replaces another one: of the
- *       address with the most connections, the one that has been silent for the longest time. It is
- *       refused only if no other address has more connections and nobody has been silent for {@link
- *       #SILENCE}. In a handshake, silence counts only after {@link #ANSWER_TIME}. So one address
- *       cannot shut out others, silent connections cannot shut out anybody, and 10,000 agents that
- *       reconnect at once do not interrupt each other's handshakes.
+ *       Limits#lifetime}. That is enough to join, and bounds the memory whatever a stranger sends
+ *       or withholds.
+ *   <li><b>Access:</b> if all places are taken, a new connection waits in a line, where nothing is
+ *       read from it. It may replace another one: of the address with the most connections, the one
+ *       that has been silent for the longest time. That happens at once if this address has more
+ *       connections than its own, and otherwise after {@link Limits#silence}. So one address cannot
+ *       shut out others, and 10,000 agents that reconnect at once neither interrupt each other's
+ *       handshakes nor repeat them.
  *   <li><b>Processor time:</b> what strangers send is processed one piece at a time, and between
  *       two pieces everybody else has a turn. A third of the processor time that a piece took
  *       passes before the next one, so strangers get at most three quarters of one processor. The
@@ -69,17 +72,22 @@ public final class Connections {
   static final int BYTES = 32 * 1024;
 
   static final int REQUESTS = 8;
-  static final Duration LIFETIME = Duration.ofSeconds(30);
-  static final Duration SILENCE = Duration.ofMillis(100);
-
-  /**
-   * What a client may need to answer the coordinator's part of the handshake. If new connections
-   * replaced such clients, the coordinator would begin many handshakes and complete none.
-   */
-  static final Duration ANSWER_TIME = Duration.ofSeconds(3);
 
   static final int SAME_CERTIFICATE = 256;
 
+  /**
+   * @param lifetime how long a stranger may keep its place
+   * @param silence what a busy client may need for its next message. If new connections replaced
+   *     such clients, the coordinator would begin many handshakes and complete none
+   * @param line how many connections may wait for a place. Each needs only a socket
+   * @param timeInLine an agent waits 12 s for its welcome, so a later handshake would be in vain
+   */
+  record Limits(Duration lifetime, Duration silence, int line, Duration timeInLine) {
+    static final Limits DEFAULT =
+        new Limits(Duration.ofSeconds(30), Duration.ofSeconds(3), 2_048, Duration.ofSeconds(8));
+  }
+
+  private static final Duration LINE_CHECK = Duration.ofMillis(20);
   private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
 
   private final Set<Stranger> strangers = new LinkedHashSet<>();
@@ -87,17 +95,16 @@ public final class Connections {
   private final Map<InetAddress, Integer> addresses = new HashMap<>();
   private final Allowance<X500Principal> known = new Allowance<>(SAME_CERTIFICATE, Long.MAX_VALUE);
   private final Map<HttpConnection, Integer> requests = new WeakHashMap<>();
-  private final Duration lifetime;
-  private final Duration answerTime;
+  private final Limits limits;
   private boolean processing;
+  private long pauseOwed;
 
   public Connections() {
-    this(LIFETIME, ANSWER_TIME);
+    this(Limits.DEFAULT);
   }
 
-  Connections(Duration lifetime, Duration answerTime) {
-    this.lifetime = lifetime;
-    this.answerTime = answerTime;
+  Connections(Limits limits) {
+    this.limits = limits;
   }
 
   /** To be used by the server's Vert.x. */
@@ -154,15 +161,22 @@ public final class Connections {
                       .thenComparingLong(each -> each.silence(now)))
               .orElseThrow();
       boolean unfair = connectionsOf(last.address) > connectionsOf(fresh.address) + 1;
-      if (!unfair && last.silence(now) < SILENCE.toNanos()) {
+      if (!unfair && last.silence(now) < limits.silence().toNanos()) {
         return false;
       }
       forget(last);
       last.channel.eventLoop().execute(last::drop);
     }
+    fresh.heard = System.nanoTime();
     strangers.add(fresh);
     addresses.merge(fresh.address, 1, Integer::sum);
     return true;
+  }
+
+  /** If so, the connection need not wait behind those of an address that has many. */
+  private synchronized boolean hasFewConnections(Stranger fresh) {
+    int own = connectionsOf(fresh.address);
+    return addresses.values().stream().anyMatch(count -> count > own + 1);
   }
 
   private int connectionsOf(InetAddress address) {
@@ -185,14 +199,17 @@ public final class Connections {
 
   /** Lets the next stranger have its turn. There is at most one turn at a time. */
   private synchronized void next() {
-    Optional<Stranger> next =
-        waiting.stream().min(Comparator.comparingInt(each -> connectionsOf(each.address)));
-    processing = next.isPresent();
-    next.ifPresent(
-        chosen -> {
-          waiting.remove(chosen);
-          chosen.channel.eventLoop().execute(() -> turn(chosen));
-        });
+    processing = !waiting.isEmpty();
+    if (processing) {
+      Stranger next = firstOf(waiting);
+      waiting.remove(next);
+      next.channel.eventLoop().execute(() -> turn(next));
+    }
+  }
+
+  /** The address with the fewest connections goes first, and then whoever came first. */
+  private synchronized Stranger firstOf(Collection<Stranger> queue) {
+    return Collections.min(queue, Comparator.comparingInt(each -> connectionsOf(each.address)));
   }
 
   private void turn(Stranger stranger) {
@@ -200,26 +217,72 @@ public final class Connections {
     try {
       stranger.process();
     } finally {
-      long pause = (THREADS.getCurrentThreadCpuTime() - begin) / 3;
+      long pause = pauseAfter(THREADS.getCurrentThreadCpuTime() - begin);
       var unused = stranger.channel.eventLoop().schedule(this::next, pause, NANOSECONDS);
     }
   }
 
-  /** Sees each new connection before anything is set up for it. */
+  /** Collects short pauses, because the event loop would round each up to a millisecond. */
+  private synchronized long pauseAfter(long work) {
+    pauseOwed += work / 3;
+    long pause = pauseOwed - pauseOwed % MILLISECONDS.toNanos(1);
+    pauseOwed -= pause;
+    return pause;
+  }
+
+  /** Sees each new connection before anything is set up for it, and keeps the line. */
   private final class Entrance extends ChannelInboundHandlerAdapter {
+    private final Queue<Stranger> line = new ArrayDeque<>();
+
     @Override
-    public void channelRead(ChannelHandlerContext context, Object message) {
-      Channel channel = (Channel) message;
-      Stranger stranger = new Stranger(channel);
-      if (admit(stranger)) {
-        channel.config().setAutoRead(false);
-        channel.config().setRecvByteBufAllocator(stranger.buffers);
-        channel.pipeline().addLast(stranger);
-        context.fireChannelRead(message);
-        channel.closeFuture().addListener(closed -> stranger.leave());
+    public void channelRead(ChannelHandlerContext server, Object message) {
+      Stranger stranger = new Stranger((Channel) message);
+      if ((line.isEmpty() || hasFewConnections(stranger)) && admit(stranger)) {
+        letIn(server, stranger);
+      } else if (line.size() < limits.line()) {
+        line.add(stranger);
+        if (line.size() == 1) {
+          advanceSoon(server);
+        }
       } else {
-        channel.unsafe().closeForcibly();
+        stranger.refuse();
       }
+    }
+
+    private void advanceSoon(ChannelHandlerContext server) {
+      var unused =
+          server.executor().schedule(() -> advance(server), LINE_CHECK.toMillis(), MILLISECONDS);
+    }
+
+    private void advance(ChannelHandlerContext server) {
+      while (!line.isEmpty() && line.element().hasWaitedFor(limits.timeInLine())) {
+        line.remove().refuse();
+      }
+      while (!line.isEmpty()) {
+        Stranger next = firstOf(line);
+        if (!admit(next)) {
+          advanceSoon(server);
+          return;
+        }
+        line.remove(next);
+        letIn(server, next);
+      }
+    }
+
+    private void letIn(ChannelHandlerContext server, Stranger stranger) {
+      Channel channel = stranger.channel;
+      channel.config().setAutoRead(false);
+      channel.config().setRecvByteBufAllocator(stranger.buffers);
+      channel.pipeline().addLast(stranger);
+      server.fireChannelRead(channel);
+      channel.closeFuture().addListener(closed -> stranger.leave());
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext server) {
+      line.forEach(Stranger::refuse);
+      line.clear();
+      server.fireChannelInactive();
     }
   }
 
@@ -268,8 +331,6 @@ public final class Connections {
     private final InetAddress address;
     private final Buffers buffers = new Buffers();
     private volatile long heard = System.nanoTime();
-    private volatile boolean owesAnswer;
-    private boolean wasAnswered;
     private @Nullable ChannelHandlerContext context;
     private @Nullable ScheduledFuture<?> deadline;
     private @Nullable Object received;
@@ -282,13 +343,13 @@ public final class Connections {
 
     /** For how long the coordinator has been waiting for this client. */
     long silence(long now) {
-      return waiting.contains(this) ? 0 : now - heard - (owesAnswer ? answerTime.toNanos() : 0);
+      return waiting.contains(this) ? 0 : now - heard;
     }
 
     @Override
     public void handlerAdded(ChannelHandlerContext added) {
       context = added;
-      expireIn(lifetime);
+      expireIn(limits.lifetime());
     }
 
     private void expireIn(Duration time) {
@@ -315,12 +376,6 @@ public final class Connections {
     public void read(ChannelHandlerContext ignored) {}
 
     @Override
-    public void write(ChannelHandlerContext writing, Object message, ChannelPromise promise) {
-      wasAnswered = true;
-      var unused = writing.write(message, promise);
-    }
-
-    @Override
     public void channelRead(ChannelHandlerContext reading, Object message) {
       heard = System.nanoTime();
       bytes += ((ByteBuf) message).readableBytes();
@@ -342,8 +397,6 @@ public final class Connections {
       here.fireChannelRead(message);
       here.fireChannelReadComplete();
       heard = System.nanoTime();
-      SslHandler tls = channel.pipeline().get(SslHandler.class);
-      owesAnswer = wasAnswered && tls != null && !tls.handshakeFuture().isDone();
       Optional<X509Certificate> certificate = certificate(channel);
       if (certificate.isPresent()) {
         accept(certificate.get().getSubjectX500Principal());
@@ -367,6 +420,15 @@ public final class Connections {
       if (channel.config().isAutoRead()) {
         channel.read();
       }
+    }
+
+    boolean hasWaitedFor(Duration time) {
+      return System.nanoTime() - heard > time.toNanos();
+    }
+
+    /** Closes a connection that was not let in. */
+    void refuse() {
+      channel.unsafe().closeForcibly();
     }
 
     /** Closes the socket at once, without the polite end of a TLS connection. */
