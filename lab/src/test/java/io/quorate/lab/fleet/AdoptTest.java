@@ -28,7 +28,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Finds clusters that were set up without Quorate, watches them, and manages one of them. */
+/**
+ * Finds clusters that were set up without Quorate, watches them, and manages one of them. The long
+ * tests add changes of their certificates.
+ */
 @Tag("lab")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class AdoptTest {
@@ -86,6 +89,7 @@ class AdoptTest {
   }
 
   @Test
+  @Tag("soak")
   @Order(1)
   void aClusterWithExpiredCertificatesServesAgain() {
     LabHost first = fleet.lab().host(1);
@@ -156,10 +160,13 @@ class AdoptTest {
     Files.writeString(file, "# mine", StandardOpenOption.APPEND);
     CommandOutcome again = adopt("--cluster=k8s", "--out=" + file);
     assertTrue(again.err().contains("there is already a file"), again::toString);
-    keepsTheOldAuthorityForClientsThatNeedIt(file);
   }
 
-  private static void keepsTheOldAuthorityForClientsThatNeedIt(Path watched) throws IOException {
+  @Test
+  @Tag("soak")
+  @Order(4)
+  void theOldAuthorityStaysForClientsThatNeedIt() throws IOException {
+    Path watched = directory.resolve("k8s.yaml");
     Path managed = directory.resolve("managed.yaml");
     String file = Files.readString(watched).replace("\nmanagement: watch", "\nmanagement: manage");
     Files.writeString(managed, file + "\nrollout: {soak: 0s, maximumFsyncP99: 30s}\n");

@@ -24,8 +24,8 @@ import org.junit.jupiter.api.parallel.Isolated;
 /**
  * The life of a cluster on real hosts: it is deployed beside another one, upgraded under load,
  * moved, loses its power and then its majority, and is restored from a snapshot. Each happens once,
- * and nothing else goes wrong meanwhile. Each build runs this test, except for the losses of power
- * and of the majority, which mostly wait. The long tests of this package add crashes and rare
+ * and nothing else goes wrong meanwhile. Each build runs this test, except for the steps in which
+ * hosts lose their power, which mostly wait. The long tests of this package add crashes and rare
  * cases.
  */
 @Tag("lab")
@@ -202,6 +202,7 @@ class LifeTest {
   }
 
   @Test
+  @Tag("soak")
   @Order(11)
   void theOwnerRunsTheClusterWithoutQuorate() throws IOException {
     List<String> before = processes();
