@@ -31,6 +31,7 @@ public final class Coordinators implements AutoCloseable {
   private final List<Endpoint> given;
   private final Set<Endpoint> tried = new HashSet<>();
   private List<Endpoint> learned;
+  private String lastTold = "";
   private Identity identity;
   private CoordinatorClient client;
   private Endpoint current;
@@ -87,6 +88,10 @@ public final class Coordinators implements AutoCloseable {
    * new.
    */
   synchronized boolean learn(String addresses) {
+    if (addresses.equals(lastTold)) {
+      return false; // each ping repeats them
+    }
+    lastTold = addresses;
     List<Endpoint> told = endpoints(addresses);
     boolean isNew = !told.isEmpty() && !told.equals(learned);
     if (isNew) {

@@ -40,6 +40,6 @@ public record Identity(Credentials own, List<X509Certificate> authorities) {
   Instant renewal(double jitter) {
     Instant from = own.certificate().getNotBefore().toInstant();
     Duration life = Duration.between(from, own.certificate().getNotAfter().toInstant());
-    return from.plus(life.dividedBy(2)).minusMillis((long) (life.toMillis() * 0.1 * jitter));
+    return from.plusMillis((long) (life.toMillis() * (0.5 - 0.1 * jitter)));
   }
 }

@@ -4,6 +4,7 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.quorate.common.error.Code;
 import io.quorate.common.error.Problem;
+import io.quorate.common.error.QuorateException;
 import io.quorate.common.wire.v1.HostReport;
 import io.quorate.common.wire.v1.OperationOutcome;
 import io.quorate.common.wire.v1.Pong;
@@ -59,26 +60,24 @@ public final class AgentMessages {
 
   /** Throws Q1319 with the name of the field if the message exceeds a limit. */
   public static void check(Message message) {
-    checkAll(message);
-  }
-
-  private static void checkAll(Message message) {
-    for (Map.Entry<FieldDescriptor, Object> field : message.getAllFields().entrySet()) {
-      FieldDescriptor name = field.getKey();
-      if (field.getValue() instanceof List<?> list) {
-        if (list.size() > MOST) {
-          throw wrong(name, "more than %d elements".formatted(MOST));
+    for (FieldDescriptor field : message.getDescriptorForType().getFields()) {
+      if (field.isRepeated()) {
+        int count = message.getRepeatedFieldCount(field);
+        if (count > MOST) {
+          throw wrong(field, "more than %d elements".formatted(MOST));
         }
-        list.forEach(value -> checkOne(name, value));
-      } else {
-        checkOne(name, field.getValue());
+        for (int i = 0; i < count; i++) {
+          checkOne(field, message.getRepeatedField(field, i));
+        }
+      } else if (!field.hasPresence() || message.hasField(field)) {
+        checkOne(field, message.getField(field));
       }
     }
   }
 
   private static void checkOne(FieldDescriptor field, Object value) {
     if (value instanceof Message message) {
-      checkAll(message);
+      check(message);
     } else if (!conforming(field, value).equals(value)) {
       throw wrong(field, "an impossible value");
     }
@@ -97,7 +96,12 @@ public final class AgentMessages {
    */
   @SuppressWarnings("unchecked") // the result has the type of the argument
   public static <T extends Message> T shortenToLimits(T message) {
-    return (T) conformAll(message);
+    try {
+      check(message); // much faster than a copy
+      return message;
+    } catch (QuorateException exceeded) {
+      return (T) conformAll(message);
+    }
   }
 
   private static Message conformAll(Message message) {

@@ -129,7 +129,7 @@ public final class Candidate implements AutoCloseable {
     List<String> line =
         all.stream()
             .filter(it -> !it.equals(lastActive))
-            .filter(it -> it.equals(self.address()) || now.version(it).isPresent())
+            .filter(it -> it.equals(self.address()) || now.isRunning(it))
             .toList();
     int place = line.indexOf(self.address());
     return letsOthersGoFirst ? line.size() + 1 : place < 0 ? line.size() : place;

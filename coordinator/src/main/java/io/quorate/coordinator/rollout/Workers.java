@@ -83,7 +83,8 @@ public class Workers implements AutoCloseable {
    * agents connect, because their handshakes need the processor.
    */
   public void resume(List<ClusterName> clusters, Duration untilAgentsAreBack) {
-    schedule.postpone(Urgency.ATTENTION, System.nanoTime() + untilAgentsAreBack.toNanos());
+    Duration withReserve = untilAgentsAreBack.plus(untilAgentsAreBack.dividedBy(4));
+    schedule.postpone(Urgency.ATTENTION, System.nanoTime() + withReserve.toNanos());
     clusters.forEach(this::wakeSoon);
   }
 

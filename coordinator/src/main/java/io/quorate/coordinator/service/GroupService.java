@@ -32,12 +32,13 @@ public record GroupService(
 
   /** The addresses of all coordinators: this one first, and the absent ones last. */
   public List<String> addresses() {
-    return Stream.concat(
-            Stream.of(own.get()),
-            term.stream().flatMap(it -> it.installation().coordinators().stream()))
-        .distinct()
-        .sorted(Comparator.comparing(it -> describe(it).state() == State.ABSENT))
-        .toList();
+    Stream<String> all =
+        term.stream()
+            .flatMap(
+                it ->
+                    it.installation().coordinators().stream()
+                        .sorted(Comparator.comparing(address -> !it.seen().isRunning(address))));
+    return Stream.concat(Stream.of(own.get()), all).distinct().toList();
   }
 
   public CoordinatorsView list() {

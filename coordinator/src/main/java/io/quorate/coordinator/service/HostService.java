@@ -112,7 +112,7 @@ public class HostService {
   }
 
   private List<String> users(HostName host) {
-    return context.store().clusters().list().stream()
+    return context.store().clusters().on(host).stream()
         .filter(c -> memberOn(c, host).isPresent())
         .map(c -> c.name().value())
         .toList();
@@ -158,7 +158,7 @@ public class HostService {
   public HostView.Stage readdress(String name, String address, Caller by) {
     HostName host = find(name).name();
     List<Cluster> behind =
-        context.store().clusters().list().stream()
+        context.store().clusters().on(host).stream()
             .filter(
                 c ->
                     memberOn(c, host)

@@ -13,7 +13,7 @@ record Announcement(
     String coordinators, int reportIntervalMillis, int reconnectSpreadMillis, int tickMillis) {
   private static final int SHORTEST_REPORT_INTERVAL = 2_000;
   private static final int REPORTS_PER_SECOND = 150;
-  private static final int CONNECTIONS_PER_SECOND = 280;
+  private static final int CONNECTIONS_PER_SECOND = 330;
 
   /** A coordinator that has just started is slow, until Java has compiled its code. */
   private static final int FIRST_CONNECTIONS_PER_SECOND = 50;

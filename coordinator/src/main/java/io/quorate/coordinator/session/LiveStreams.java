@@ -34,6 +34,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -206,7 +207,7 @@ final class LiveStreams {
               this,
               clock,
               System::nanoTime);
-      this.timer = vertx.setTimer(announcement.tickMillis(), id -> tick());
+      tickLater();
       stream.announce(announcement);
     }
 
@@ -226,8 +227,17 @@ final class LiveStreams {
       stream.broken();
     }
 
+    /**
+     * The time varies. Otherwise all timers that expire during a pause of the process would stay
+     * together, and their pings would delay everything else again and again.
+     */
+    private void tickLater() {
+      double factor = ThreadLocalRandom.current().nextDouble(0.85, 1.15);
+      timer = vertx.setTimer((long) (factor * announcement.tickMillis()), id -> tick());
+    }
+
     private void tick() {
-      timer = vertx.setTimer(announcement.tickMillis(), id -> tick());
+      tickLater();
       stream.announce(
           reportsFrequently.test(caller.host())
               ? announcement.withFrequentReports()

@@ -4,6 +4,7 @@ import io.quorate.common.error.Code;
 import io.quorate.common.error.Problem;
 import io.quorate.common.model.ClusterName;
 import io.quorate.common.model.FormerUnit;
+import io.quorate.common.model.HostName;
 import io.quorate.common.model.MemberName;
 import io.quorate.coordinator.plan.Intent;
 import io.quorate.coordinator.spec.ClusterSpec;
@@ -14,6 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /**
  * Stores the clusters: their cluster files and specifications, the coordinator's intent, and all
@@ -26,11 +28,14 @@ public final class Clusters {
       new Kind<>("revision", StoredRevision.class, StoredRevision::id);
 
   /**
-   * The kinds of records whose ids begin with the name of a cluster. {@link Opening} uses them to
-   * find the cluster of a record that cannot be read.
+   * The kinds of records whose ids begin with the name of a cluster. {@link StoreLoader} uses them
+   * to find the cluster of a record that cannot be read.
    */
   static final Set<String> IN_KEYS =
       Set.of("cluster", "revision", "operation", "snapshot", "rollout");
+
+  private static final String ON_HOST = "on ";
+  private static final String WITH_TEXT = "text ";
 
   private final StoreChanges changes;
   private final InMemoryRecords<Cluster> clusters;
@@ -164,8 +169,15 @@ public final class Clusters {
   Clusters(StoreChanges changes, SetAside setAside) {
     this.changes = changes;
     this.setAside = setAside;
-    this.clusters = new InMemoryRecords<>(changes, KIND);
+    this.clusters = new InMemoryRecords<>(changes, KIND, Clusters::groups);
     this.revisions = new OnDiskRecords<>(changes, REVISIONS, StoredRevision::unreadable);
+  }
+
+  private static List<String> groups(Cluster cluster) {
+    return Stream.concat(
+            Stream.of(WITH_TEXT + cluster.text().hashCode()),
+            cluster.spec().members().stream().map(member -> ON_HOST + member.host()))
+        .toList();
   }
 
   List<InMemoryRecords<?>> held() {
@@ -180,6 +192,11 @@ public final class Clusters {
     return clusters.all();
   }
 
+  /** Returns the clusters whose specification has a member on this host. */
+  public List<Cluster> on(HostName host) {
+    return clusters.in(ON_HOST + host);
+  }
+
   public Optional<Cluster> find(ClusterName name) {
     return clusters.get(name.value());
   }
@@ -189,7 +206,7 @@ public final class Clusters {
    * one. It can differ from what the file would mean today, because the defaults may have changed.
    */
   public Optional<ClusterSpec> specAppliedFrom(String text) {
-    return list().stream()
+    return clusters.in(WITH_TEXT + text.hashCode()).stream()
         .filter(cluster -> cluster.text().equals(text))
         .findFirst()
         .map(Cluster::spec);

@@ -49,19 +49,29 @@ final class StoreLoader {
     this.documents = documents;
   }
 
+  /** Reads a large store with all processors, because that shortens a failover. */
   void read(List<InMemoryRecords<?>> held) {
-    for (InMemoryRecords<?> records : held) {
-      each(
-          records.kind().begin(),
-          records.kind().end(),
-          document -> {
-            try {
-              records.load(document);
-            } catch (IllegalArgumentException e) {
-              unreadable.add(new Unreadable(document, SetAside.reason(e)));
-            }
-          });
-    }
+    boolean isLarge =
+        documents.first(HostConfigs.KIND.begin(), HostConfigs.KIND.end(), PAGE).size() == PAGE;
+    (isLarge ? held.parallelStream() : held.stream())
+        .map(this::load)
+        .toList()
+        .forEach(unreadable::addAll);
+  }
+
+  private List<Unreadable> load(InMemoryRecords<?> records) {
+    List<Unreadable> failed = new ArrayList<>();
+    each(
+        records.kind().begin(),
+        records.kind().end(),
+        document -> {
+          try {
+            records.load(document);
+          } catch (IllegalArgumentException e) {
+            failed.add(new Unreadable(document, SetAside.reason(e)));
+          }
+        });
+    return failed;
   }
 
   /** Finds the documents whose keys are between the ranges of the known kinds. */

@@ -156,6 +156,16 @@ public abstract class StoreContract {
   }
 
   @Test
+  void aClusterIsFoundByItsHosts() {
+    Clusters.Cluster cluster = Samples.cluster("3.5.16", Samples.intent(1));
+    store.clusters().create(cluster);
+    assertEquals(List.of(cluster), store.clusters().on(Samples.HOST));
+    assertEquals(List.of(), store.clusters().on(HostName.of("other")));
+    store.clusters().delete(Samples.PROD);
+    assertEquals(List.of(), store.clusters().on(Samples.HOST));
+  }
+
+  @Test
   void aClusterIsKeptWhole() {
     store.clusters().create(Samples.cluster("3.5.16", Samples.intent(1)));
     for (Seed seed :

@@ -32,7 +32,7 @@ import java.util.stream.IntStream;
  */
 final class FleetBench implements Bench {
   private static final List<Integer> SIZES = List.of(100, 1_000, 10_000);
-  private static final int CHANGES = 200;
+  private static final int FEWEST_CHANGES = 200;
   private static final Duration IDLE_SAMPLE = Duration.ofSeconds(10);
   private static final Duration PATIENCE = Duration.ofMinutes(10);
 
@@ -48,14 +48,13 @@ final class FleetBench implements Bench {
 
   @Override
   public void run(BenchResults figures) {
-
     try {
       Path directory = Files.createTempDirectory("quorate-fleet");
       FastSignatures.install(directory); // real hosts have processors of their own
       try (LoopbackCoordinators coordinators = new LoopbackCoordinators(directory)) {
         Runtime.getRuntime().addShutdownHook(new Thread(coordinators::close));
         coordinators.start();
-        try (ModelledFleet fleet = new ModelledFleet(coordinators, directory);
+        try (ModelledFleet fleet = new ModelledFleet(coordinators);
             Session session = coordinators.session()) {
           Measurements measurements = new Measurements(coordinators, fleet, session.api(), figures);
           for (int hosts : SIZES) {
@@ -106,8 +105,9 @@ final class FleetBench implements Bench {
     }
 
     void delivery() {
+      int changes = Math.max(FEWEST_CHANGES, fleet.clusters() / 3);
       List<Double> sorted =
-          IntStream.range(0, CHANGES)
+          IntStream.range(0, changes)
               .mapToObj(it -> fleet.change(api, it % fleet.clusters()))
               .sorted()
               .toList();
@@ -115,7 +115,7 @@ final class FleetBench implements Bench {
           "apply until all three agents have their configuration, p50",
           BenchResults.median(sorted),
           "ms");
-      add("the same, p99", List.of(sorted.get(CHANGES * 99 / 100 - 1)), "ms", target(200));
+      add("the same, p99", List.of(sorted.get(changes * 99 / 100 - 1)), "ms", target(200));
     }
 
     void idle() {

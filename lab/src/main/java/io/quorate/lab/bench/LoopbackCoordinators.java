@@ -182,6 +182,10 @@ final class LoopbackCoordinators implements AutoCloseable {
   @Override
   public void close() {
     killAll();
+    delete(directory);
+  }
+
+  static void delete(Path directory) {
     run(List.of("rm", "-rf", directory.toString()));
   }
 }

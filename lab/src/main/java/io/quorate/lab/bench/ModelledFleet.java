@@ -19,6 +19,7 @@ import io.quorate.lab.fleet.Await;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -63,9 +64,11 @@ final class ModelledFleet implements AutoCloseable {
   private int clusters;
   private Duration validity = Duration.ofDays(365);
 
-  ModelledFleet(LoopbackCoordinators coordinators, Path directory) throws IOException {
+  ModelledFleet(LoopbackCoordinators coordinators) throws IOException {
     this.coordinators = coordinators;
-    this.directory = directory;
+    // In memory, because real hosts do not share one disk with each other and with the store.
+    this.directory = Files.createTempDirectory(Path.of("/dev/shm"), "quorate-hosts");
+    Runtime.getRuntime().addShutdownHook(new Thread(() -> LoopbackCoordinators.delete(directory)));
     this.etcdSha256 = FileDigests.of(coordinators.etcd());
   }
 

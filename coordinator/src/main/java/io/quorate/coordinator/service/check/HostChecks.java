@@ -72,7 +72,7 @@ final class HostChecks {
   /** Looks for ports and directories that a member of another cluster on the host also uses. */
   private List<Check> neighbours(ClusterSpec.Member member, ClusterSpec wanted) {
     List<Check> found = new ArrayList<>();
-    for (Cluster other : context.store().clusters().list()) {
+    for (Cluster other : context.store().clusters().on(member.host())) {
       if (other.name().equals(wanted.cluster())) {
         continue;
       }

@@ -81,6 +81,11 @@ public final class ControlKeys {
     return leased(LEADER);
   }
 
+  /** Like {@link #version}, but does not decrypt anything. */
+  public boolean isRunning(String coordinator) {
+    return entry(RUNNING + coordinator).filter(entry -> entry.lease() != 0).isPresent();
+  }
+
   /** Returns empty if that coordinator does not run, or cannot reach the store. */
   public Optional<String> version(String coordinator) {
     return leased(RUNNING + coordinator);
