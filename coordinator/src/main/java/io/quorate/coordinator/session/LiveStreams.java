@@ -56,6 +56,8 @@ import org.slf4j.LoggerFactory;
 final class LiveStreams {
   private static final Logger log = LoggerFactory.getLogger(LiveStreams.class);
 
+  private static final long TIMER_GROUP_MILLIS = 100;
+
   /** If a stream ends for one of these reasons, the operators get an event. */
   private static final Set<Code> TOLD = Set.of(Code.Q1212, Code.Q2001, Code.Q1319);
 
@@ -229,11 +231,14 @@ final class LiveStreams {
 
     /**
      * The time varies. Otherwise all timers that expire during a pause of the process would stay
-     * together, and their pings would delay everything else again and again.
+     * together, and their pings would delay everything else again and again. But timers expire in
+     * small groups, because it takes more processor time to wake up for each one.
      */
     private void tickLater() {
       double factor = ThreadLocalRandom.current().nextDouble(0.85, 1.15);
-      timer = vertx.setTimer((long) (factor * announcement.tickMillis()), id -> tick());
+      long delay = (long) (factor * announcement.tickMillis());
+      long afterGroup = Math.floorMod(System.nanoTime() / 1_000_000 + delay, TIMER_GROUP_MILLIS);
+      timer = vertx.setTimer(delay - afterGroup, id -> tick());
     }
 
     private void tick() {
