@@ -14,6 +14,7 @@ import io.quorate.coordinator.catalogue.ReleaseImporter;
 import io.quorate.coordinator.catalogue.SnapshotStorage;
 import io.quorate.coordinator.edge.Connections;
 import io.quorate.coordinator.etcd.EtcdAdmin;
+import io.quorate.coordinator.etcd.MemberInspector;
 import io.quorate.coordinator.etcd.live.Deadlines;
 import io.quorate.coordinator.etcd.live.LiveDatabases;
 import io.quorate.coordinator.etcd.live.LiveEtcd;
@@ -52,6 +53,9 @@ import io.quorate.coordinator.service.change.ClusterChanges;
 import io.quorate.coordinator.service.check.Preflight;
 import io.quorate.coordinator.service.context.HostOperations;
 import io.quorate.coordinator.service.context.ServiceContext;
+import io.quorate.coordinator.service.maintain.DataComparison;
+import io.quorate.coordinator.service.maintain.MaintenanceScheduler;
+import io.quorate.coordinator.service.maintain.MaintenanceService;
 import io.quorate.coordinator.session.AgentGateway;
 import io.quorate.coordinator.session.AgentIdentities;
 import io.quorate.coordinator.session.ServerCertificate;
@@ -208,13 +212,14 @@ final class Coordinator implements AutoCloseable {
             cluster -> Optional.of(clients.ofCoordinator(cluster)),
             gateway.foreignEtcds(),
             clock);
+    LiveDatabases databases = new LiveDatabases(vertx, SILENCE);
     DirectSnapshotFetcher agents =
         keep(
             new DirectSnapshotFetcher(
                 gateway,
                 store,
                 storage,
-                new DirectSnapshotFetcher.Etcd(observer::access, new LiveDatabases(vertx, SILENCE)),
+                new DirectSnapshotFetcher.Etcd(observer::access, databases),
                 clock));
     gateway.withhold(agents::underWay);
     StepExecutor.OperationIds ids =
@@ -274,26 +279,23 @@ final class Coordinator implements AutoCloseable {
     CoordinatorService coordinator =
         new CoordinatorService(store, authorities.sets(), gateway::isConnected, clock);
     coordinator.onChange(() -> certificate.update(server));
+    Services services =
+        services(
+            context,
+            operations,
+            storage,
+            databases,
+            new ReleaseImporter(blobs, store.releases(), Limits.release()),
+            new AgentUpgradeService(context, operations, new StoredAgentPackages(context, blobs)),
+            clients,
+            authorities,
+            new JoinTokens(admission.enrolment(), authorities, addresses),
+            admission.identities(),
+            operators,
+            coordinator,
+            group);
     Router api =
-        ApiRouter.create(
-            vertx,
-            new ApiRouter.Setup(
-                services(
-                    context,
-                    operations,
-                    storage,
-                    new ReleaseImporter(blobs, store.releases(), Limits.release()),
-                    new AgentUpgradeService(
-                        context, operations, new StoredAgentPackages(context, blobs)),
-                    clients,
-                    authorities,
-                    new JoinTokens(admission.enrolment(), authorities, addresses),
-                    admission.identities(),
-                    operators,
-                    coordinator,
-                    group),
-                clock,
-                CoordinatorMain.VERSION));
+        ApiRouter.create(vertx, new ApiRouter.Setup(services, clock, CoordinatorMain.VERSION));
     server.requestHandler(
         connections.limit(
             request -> {
@@ -318,6 +320,7 @@ final class Coordinator implements AutoCloseable {
     workers.resume(
         store.clusters().list().stream().map(it -> it.name()).toList(), gateway.reconnectTime());
     backups.start();
+    keep(new MaintenanceScheduler(context, services.maintenance())).start();
   }
 
   private int listen(HttpServer server, CoordinatorSetup setup) {
@@ -350,6 +353,7 @@ final class Coordinator implements AutoCloseable {
       ServiceContext context,
       HostOperations operations,
       SnapshotStorage storage,
+      MemberInspector inspector,
       ReleaseImporter releases,
       AgentUpgradeService upgrades,
       ClientCertificates certificates,
@@ -367,6 +371,8 @@ final class Coordinator implements AutoCloseable {
     AdoptionService adoption = new AdoptionService(context, operations);
     WatchedClusters watched = new WatchedClusters(context, adoption);
     Takeover takeover = new Takeover(context, watched, operations, DirectConnection.real(PATIENCE));
+    MaintenanceService maintenance =
+        new MaintenanceService(context, changes, new DataComparison(inspector));
     return new Services(
         new ClusterService(
             context,
@@ -384,6 +390,7 @@ final class Coordinator implements AutoCloseable {
         new ExpiredCertificates(adoption, operations),
         new ReleaseService(context, releases),
         new SnapshotService(context, operations, changes, storage),
+        maintenance,
         new ActivityService(context, operations),
         operators,
         coordinator,

@@ -113,6 +113,11 @@ class AccessTest {
       POST /v1/clusters/{cluster}/recover                            admin
       GET /v1/clusters/{cluster}/recovery                            viewer
       POST /v1/clusters/{cluster}/restart                            operator
+      POST /v1/clusters/{cluster}/compact                            operator
+      POST /v1/clusters/{cluster}/defragment                         operator
+      POST /v1/clusters/{cluster}/isolate                            operator
+      GET /v1/clusters/{cluster}/alarms                              viewer
+      POST /v1/clusters/{cluster}/alarms/clear                       operator
       POST /v1/clusters/{cluster}/forget                             admin
       POST /v1/clusters/{cluster}/certificates/extend                admin
       POST /v1/clusters/{cluster}/handover                           admin

@@ -255,7 +255,9 @@ class RestoredCoordinatorTest {
         List.of(),
         Optional.empty(),
         Optional.empty(),
-        false);
+        false,
+        Optional.empty(),
+        Optional.empty());
   }
 
   private static MemberConfig member(String address) {

@@ -34,8 +34,8 @@ import java.util.List;
  *   <li>When the process has ended, the agent revokes the lease through another member. If that
  *       fails, the lease ends by itself. By then the member does not serve, and the quorum check of
  *       every other agent sees that.
- *   <li>If etcd refuses the write because its quota is reached, or because its own authentication
- *       does not admit the agent, no agent can take the lock. Then the quorum check decides alone.
+ *   <li>If etcd refuses the write because it has an alarm, or because its own authentication does
+ *       not admit the agent, no agent can take the lock. Then the quorum check decides alone.
  *       Otherwise the restart that repairs the cluster would never happen. A lock that was taken
  *       before still counts.
  *   <li>After any other failure, such as a timeout, it is unknown who has the lock: the write may
@@ -94,13 +94,13 @@ public final class StopLock {
       if (rejectsAgent(written)) {
         return false;
       }
-      if (!isFull(written) && succeeded(written)) {
+      if (!refusesWrites(written) && succeeded(written)) {
         return true;
       }
       // If the quota is reached, etcd raises its alarm before it answers. So nobody can take the
       // lock after this read.
       Entry now = entry(read(member, url));
-      if (isFull(written) && !now.isOfAnother(member)) {
+      if (refusesWrites(written) && !now.isOfAnother(member)) {
         return false;
       }
       throw held(member, now);
@@ -184,8 +184,10 @@ public final class StopLock {
         || EtcdGatewayClient.refusedForMissingPermission(reply.body());
   }
 
-  private static boolean isFull(Reply reply) {
-    return reply.status() != 200 && reply.body().contains("database space exceeded");
+  private static boolean refusesWrites(Reply reply) {
+    return reply.status() != 200
+        && (reply.body().contains("database space exceeded")
+            || reply.body().contains("corrupt cluster"));
   }
 
   private static String holder(MemberConfig member) {

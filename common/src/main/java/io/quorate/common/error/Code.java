@@ -118,6 +118,8 @@ public enum Code {
   Q2108("backup overdue or failed"),
   Q2109("clock offset"),
   Q2110("no leader"),
+  Q2111("the data of the members differs"),
+  Q2112("the data of the members cannot be compared"),
   // 30xx reasons why a rollout waits
   Q3001("the last observation is too old to act on"),
   Q3002("a host is converging"),

@@ -8,6 +8,7 @@ import io.quorate.coordinator.api.noun.CatalogueRoutes;
 import io.quorate.coordinator.api.noun.ClusterRoutes;
 import io.quorate.coordinator.api.noun.CoordinatorRoutes;
 import io.quorate.coordinator.api.noun.HostRoutes;
+import io.quorate.coordinator.api.noun.MaintenanceRoutes;
 import io.quorate.coordinator.api.noun.MemberRoutes;
 import io.quorate.coordinator.api.noun.OperatorRoutes;
 import io.quorate.coordinator.api.noun.PlanRoutes;
@@ -33,6 +34,7 @@ public final class RouteTable {
             RolloutRoutes.of(services.rollouts()),
             MemberRoutes.of(services.members()),
             SnapshotRoutes.of(services.snapshots()),
+            MaintenanceRoutes.of(services.maintenance()),
             HostRoutes.of(services.hosts()),
             AgentUpgradeRoutes.of(services.upgrades()),
             AdoptionRoutes.of(services.adoption(), services.certificates()),

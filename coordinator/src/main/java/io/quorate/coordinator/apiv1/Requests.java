@@ -264,4 +264,16 @@ public final class Requests {
    * @param address HOST:PORT, as the coordinator advertises it
    */
   public record CoordinatorAddress(String address) {}
+
+  /**
+   * Defragments members.
+   *
+   * @param all also members in whose database little is free
+   * @param accept hazards that the operator accepts
+   */
+  public record Defragment(boolean all, List<String> accept) {
+    public Defragment {
+      accept = List.copyOf(accept);
+    }
+  }
 }

@@ -1,5 +1,6 @@
 package io.quorate.coordinator.etcd;
 
+import io.quorate.common.model.MemberName;
 import io.quorate.coordinator.etcd.EtcdResult.Nothing;
 import io.quorate.coordinator.plan.EtcdView;
 import java.time.Instant;
@@ -38,6 +39,18 @@ public interface EtcdAdmin extends AutoCloseable {
 
   /** Sends the request to the member that is the leader at this time. */
   EtcdResult<Nothing> moveLeader(EtcdAccess access, long toId);
+
+  /**
+   * Deletes the history of all keys, except for the newest revisions. Returns when all voters that
+   * answer have freed the space. That can take minutes.
+   */
+  EtcdResult<Nothing> compact(EtcdAccess access, long keptRevisions);
+
+  /**
+   * Returns when the member has finished. That can take minutes. If there is no answer in time, the
+   * member still continues.
+   */
+  EtcdResult<Nothing> defragment(EtcdAccess access, MemberName member);
 
   /** Clears an alarm. */
   EtcdResult<Nothing> disarm(EtcdAccess access, EtcdView.Alarm alarm);

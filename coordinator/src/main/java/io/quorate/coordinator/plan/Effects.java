@@ -50,6 +50,10 @@ public final class Effects {
                       export.member(), export.lineage(), "predicted", 0, view.now())));
       case Step.Note(Step.Decided decided) ->
           withIntent(view, Intents.apply(view.intent(), decided, view.now()));
+      case Step.OnDatabase work ->
+          withEtcd(
+              withIntent(view, Intents.confirmed(Intents.begun(view.intent(), work), work)),
+              PredictedEtcd.maintained(view.etcd(), work));
       case Step.AddLearner add -> withEtcd(view, PredictedEtcd.added(view.etcd(), add));
       case Step.Promote promote ->
           withEtcd(view, PredictedEtcd.promoted(view.etcd(), promote.id()));

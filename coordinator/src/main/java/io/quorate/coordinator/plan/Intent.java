@@ -44,7 +44,9 @@ public record Intent(
     List<Exported> exports,
     Optional<Failure> failure,
     Optional<TrustedAuthorities> authorities,
-    boolean formerAuthoritiesExpired) {
+    boolean formerAuthoritiesExpired,
+    Optional<DatabaseWork> databaseWork,
+    Optional<Isolation> isolation) {
   public Intent {
     restarts = Collections.unmodifiableSortedMap(new TreeMap<>(restarts));
     certificates = Collections.unmodifiableSortedMap(new TreeMap<>(certificates));
@@ -132,4 +134,11 @@ public record Intent(
 
   /** A step that has failed. This stays until an operator resumes the rollout or changes it. */
   public record Failure(Problem reason, String step, Instant at) {}
+
+  /**
+   * A member whose data differs from that of all others. It stays stopped until it is replaced.
+   *
+   * @param evidence how the difference was found, in a sentence
+   */
+  public record Isolation(MemberName member, long id, String evidence) {}
 }

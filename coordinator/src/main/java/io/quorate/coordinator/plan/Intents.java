@@ -49,7 +49,9 @@ public final class Intents {
         List.of(),
         Optional.empty(),
         Optional.empty(),
-        false);
+        false,
+        Optional.empty(),
+        Optional.empty());
   }
 
   /**
@@ -67,6 +69,7 @@ public final class Intents {
         intent,
         next -> {
           next.revision++;
+          next.databaseWork = Optional.empty();
           next.control = new Control(Intent.Mode.RUNNING, by, "", limit, false, now);
           next.previous = previous;
           next.learnersGivenUp = new TreeMap<>();
@@ -102,12 +105,31 @@ public final class Intents {
     return changed(intent, next -> next.foundation = foundation);
   }
 
+  public static Intent withDatabaseWork(Intent intent, Optional<DatabaseWork> work) {
+    return changed(intent, next -> next.databaseWork = work);
+  }
+
+  /** The step is about to be carried out. */
+  public static Intent begun(Intent intent, Step.OnDatabase step) {
+    return withDatabaseWork(intent, intent.databaseWork().map(work -> work.before(step)));
+  }
+
+  /** Etcd has confirmed the step. */
+  public static Intent confirmed(Intent intent, Step.OnDatabase step) {
+    return withDatabaseWork(intent, intent.databaseWork().flatMap(work -> work.after(step)));
+  }
+
+  public static Intent withIsolation(Intent intent, Optional<Intent.Isolation> isolation) {
+    return changed(intent, next -> next.isolation = isolation);
+  }
+
   /** An operator has resumed the rollout: forget the failure, and try failed learners again. */
   public static Intent resumed(Intent intent, Control control) {
     return changed(
         intent,
         next -> {
           next.control = control;
+          next.databaseWork = next.databaseWork.map(DatabaseWork::resumed);
           next.learnersGivenUp = new TreeMap<>();
           next.failure = Optional.empty();
         });
@@ -126,6 +148,7 @@ public final class Intents {
           next.exports = List.of();
           next.failure = Optional.empty();
           next.formerAuthoritiesExpired = false;
+          next.isolation = Optional.empty();
         });
   }
 
@@ -209,7 +232,7 @@ public final class Intents {
   public static Intent formed(Intent intent, long clusterId, List<MemberName> members) {
     Foundation foundation = intent.foundation();
     return withFoundation(
-        intent,
+        withIsolation(intent, Optional.empty()),
         new Foundation(
             foundation.token(),
             foundation.seed(),
@@ -266,6 +289,8 @@ public final class Intents {
     private Optional<Intent.Failure> failure;
     private Optional<TrustedAuthorities> authorities;
     private boolean formerAuthoritiesExpired;
+    private Optional<DatabaseWork> databaseWork;
+    private Optional<Intent.Isolation> isolation;
 
     private Draft(Intent from) {
       revision = from.revision();
@@ -280,6 +305,8 @@ public final class Intents {
       failure = from.failure();
       authorities = from.authorities();
       formerAuthoritiesExpired = from.formerAuthoritiesExpired();
+      databaseWork = from.databaseWork();
+      isolation = from.isolation();
     }
 
     private Intent intent() {
@@ -295,7 +322,9 @@ public final class Intents {
           exports,
           failure,
           authorities,
-          formerAuthoritiesExpired);
+          formerAuthoritiesExpired,
+          databaseWork,
+          isolation);
     }
   }
 }

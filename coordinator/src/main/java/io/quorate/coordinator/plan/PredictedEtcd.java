@@ -65,6 +65,51 @@ final class PredictedEtcd {
     return withEndpoints(etcd, s -> with(s, s.versions(), id, s.learner()));
   }
 
+  /** Nobody knows how much a compaction frees, so this assumes the best. */
+  static EtcdView maintained(EtcdView etcd, Step.OnDatabase step) {
+    return switch (step) {
+      case Step.Compact compact ->
+          withEndpoints(etcd, s -> withDatabase(s, s.database().bytes(), 0, s.errors()));
+      case Step.Defragment(MemberName member) -> {
+        Optional<Status> own = etcd.endpoint(member).flatMap(Endpoint::status);
+        yield withEndpoints(
+            etcd,
+            s ->
+                own.equals(Optional.of(s))
+                    ? withDatabase(
+                        s, s.database().inUseBytes(), s.database().inUseBytes(), s.errors())
+                    : s);
+      }
+      case Step.ClearAlarm(String kind) ->
+          withEndpoints(
+              new EtcdView(
+                  etcd.asked(),
+                  etcd.members(),
+                  etcd.endpoints(),
+                  etcd.alarms().stream().filter(alarm -> !alarm.kind().equals(kind)).toList(),
+                  etcd.downgrade(),
+                  etcd.login()),
+              s ->
+                  withDatabase(
+                      s,
+                      s.database().bytes(),
+                      s.database().inUseBytes(),
+                      s.errors().stream().filter(error -> !error.contains(kind)).toList()));
+    };
+  }
+
+  private static Status withDatabase(Status s, long bytes, long inUseBytes, List<String> errors) {
+    return new Status(
+        s.memberId(),
+        s.versions(),
+        s.leaderId(),
+        s.learner(),
+        s.raft(),
+        new EtcdView.Database(bytes, inUseBytes, s.database().quotaBytes()),
+        errors,
+        s.memberListDigest());
+  }
+
   /** Etcd converts the data of all members as soon as the downgrade is enabled. */
   static EtcdView downgraded(EtcdView etcd, Step.Downgrade downgrade) {
     boolean enable = downgrade.action() == Step.DowngradeAction.ENABLE;

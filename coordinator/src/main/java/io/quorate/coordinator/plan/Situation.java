@@ -16,6 +16,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +30,9 @@ import org.jspecify.annotations.Nullable;
 public final class Situation {
   /** The alarm that etcd raises when its database has reached the quota. */
   public static final String NOSPACE = "NOSPACE";
+
+  /** The alarm that etcd raises when it finds that the data of its members differs. */
+  public static final String CORRUPT = "CORRUPT";
 
   private final ClusterSpec wanted;
   private final ClusterView seen;
@@ -212,28 +216,55 @@ public final class Situation {
    * alarm that the owner has accepted.
    */
   public boolean healthy(MemberName name) {
-    return endpoint(name)
-        .map(e -> e.healthy() || (toleratesAlarm(NOSPACE) && hasNoOtherErrorThanNospace(e)))
-        .orElse(false);
+    return endpoint(name).map(e -> e.healthy() || hasOnlyToleratedAlarms(e)).orElse(false);
   }
 
   public boolean healthy(EtcdView.Member entry) {
     return nameOf(entry).map(this::healthy).orElse(false);
   }
 
-  private static boolean hasNoOtherErrorThanNospace(EtcdView.Endpoint endpoint) {
-    return endpoint.linearizable()
+  private boolean hasOnlyToleratedAlarms(EtcdView.Endpoint endpoint) {
+    List<String> tolerated = Stream.of(NOSPACE, CORRUPT).filter(this::toleratesAlarm).toList();
+    return !tolerated.isEmpty()
+        && endpoint.linearizable()
         && endpoint.status().stream()
             .flatMap(s -> s.errors().stream())
-            .allMatch(error -> error.contains("alarm:" + NOSPACE));
+            .allMatch(
+                error -> tolerated.stream().anyMatch(kind -> error.contains("alarm:" + kind)));
   }
 
   /**
-   * True if the owner has accepted this alarm. Only a full database can be accepted: it still
-   * serves reads and can restart, and a rollout with a larger quota may be what repairs it.
+   * True if this alarm does not hold a step. The owner can accept a full database: it still serves
+   * reads and can restart, and a rollout with a larger quota may be what repairs it. A running
+   * maintenance tolerates a full database too, and the alarms that it is to clear.
    */
   public boolean toleratesAlarm(String alarm) {
-    return alarm.equals(NOSPACE) && wanted.policies().accepted().contains("alarm.nospace");
+    boolean isRunning =
+        intent().control().mode() == Intent.Mode.RUNNING && intent().failure().isEmpty();
+    Optional<DatabaseWork> work = intent().databaseWork().filter(it -> isRunning);
+    return alarm.equals(NOSPACE)
+        ? work.isPresent() || wanted.policies().accepted().contains("alarm.nospace")
+        : work.filter(it -> it.alarms().contains(alarm)).isPresent();
+  }
+
+  /**
+   * True if the member's data is wrong, so that nothing may be copied from it. It may still run.
+   */
+  public boolean isIsolated(MemberName name) {
+    return intent()
+        .isolation()
+        .filter(it -> it.member().equals(name))
+        .filter(it -> entry(name).stream().allMatch(entry -> entry.id() == it.id()))
+        .isPresent();
+  }
+
+  public boolean hasAlarm(String kind) {
+    return seen.etcd().alarms().stream().anyMatch(alarm -> alarm.kind().equals(kind));
+  }
+
+  /** Empty if the member does not answer. */
+  public Optional<EtcdView.Database> database(MemberName name) {
+    return endpoint(name).flatMap(EtcdView.Endpoint::status).map(EtcdView.Status::database);
   }
 
   public long healthyVotersExcept(List<MemberName> excluded) {
@@ -395,8 +426,8 @@ public final class Situation {
   }
 
   /**
-   * The members that the step takes away from the cluster, even if only for a restart. Starting a
-   * member that does not run is not among them.
+   * The members that the step takes away from the cluster, even if only for a restart or a
+   * defragmentation. Starting a member that does not run is not among them.
    */
   public List<MemberName> stoppedBy(Step step) {
     return switch (step) {
@@ -406,6 +437,7 @@ public final class Situation {
               .map(e -> e.getValue().id().member())
               .toList();
       case Step.RemoveMember remove -> List.of(remove.member());
+      case Step.Defragment defragment -> List.of(defragment.member());
       // The other members cannot reach it any more until it listens at the new address.
       case Step.UpdatePeerUrl update ->
           healthy(update.member()) && !listensAt(update.peerUrl(), update.member())

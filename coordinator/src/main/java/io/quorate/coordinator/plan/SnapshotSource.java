@@ -17,7 +17,7 @@ public final class SnapshotSource {
     long maximumLag = situation.wanted().rollout().gates().maximumLag();
     return situation.inUpdateOrder().stream()
         .filter(m -> situation.healthy(m.name()) && situation.isVoter(m.name()))
-        .filter(m -> situation.connected(m.host()))
+        .filter(m -> situation.connected(m.host()) && !situation.isIsolated(m.name()))
         .filter(m -> situation.lag(m.name()).filter(lag -> lag <= maximumLag).isPresent())
         .min(java.util.Comparator.comparing(m -> situation.isLeader(m.name())));
   }

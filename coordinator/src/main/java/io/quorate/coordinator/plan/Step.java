@@ -159,6 +159,34 @@ public sealed interface Step {
     }
   }
 
+  /** A step of the {@link DatabaseWork}. */
+  sealed interface OnDatabase extends Step {}
+
+  /** Deletes the history of all keys, except for the newest revisions. */
+  record Compact(long keptRevisions) implements OnDatabase {
+    @Override
+    public String describe() {
+      return keptRevisions == 0
+          ? "compact the whole history"
+          : "compact the history, except for %d revisions".formatted(keptRevisions);
+    }
+  }
+
+  /** The member answers no reads and applies no writes until it has finished. */
+  record Defragment(MemberName member) implements OnDatabase {
+    @Override
+    public String describe() {
+      return "defragment " + member;
+    }
+  }
+
+  record ClearAlarm(String kind) implements OnDatabase {
+    @Override
+    public String describe() {
+      return "clear the alarm " + kind;
+    }
+  }
+
   /** Saves a decision in the cluster's {@link Intent}. Nothing changes on a host or in etcd. */
   record Note(Decided decided) implements Step {
     @Override

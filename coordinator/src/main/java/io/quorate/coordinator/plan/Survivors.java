@@ -19,7 +19,7 @@ public final class Survivors {
   public static List<EtcdView.Endpoint> ranked(Situation situation) {
     return situation.seen().etcd().endpoints().stream()
         .filter(e -> e.status().isPresent())
-        .filter(e -> !e.status().get().learner())
+        .filter(e -> !e.status().get().learner() && !situation.isIsolated(e.member()))
         .sorted(
             Comparator.comparing((EtcdView.Endpoint e) -> raft(e).term())
                 .thenComparing(e -> raft(e).index())

@@ -74,6 +74,7 @@ final class RolloutJournal {
         && a.control().equals(b.control())
         && a.restarts().equals(b.restarts())
         && a.certificates().equals(b.certificates())
+        && a.isolation().equals(b.isolation())
         && a.authorities().equals(b.authorities());
   }
 

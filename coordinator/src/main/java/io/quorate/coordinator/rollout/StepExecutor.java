@@ -109,6 +109,7 @@ public final class StepExecutor {
           refusal(etcd.updatePeerUrl(access(cluster), update.id(), update.peerUrl()));
       case Step.MoveLeader move -> refusal(etcd.moveLeader(access(cluster), move.toId()));
       case Step.Downgrade downgrade -> downgrade(access(cluster), downgrade);
+      case Step.OnDatabase work -> maintain(cluster, view, work);
     };
   }
 
@@ -162,6 +163,32 @@ public final class StepExecutor {
           .update(cluster.name(), c -> c.withIntent(Intents.gaveUp(c.intent(), remove.member())));
     }
     return refusal(result);
+  }
+
+  /** Waits until etcd has finished, because no observation shows whether it is still working. */
+  private Optional<String> maintain(Cluster cluster, ClusterView view, Step.OnDatabase step) {
+    EtcdAccess access = access(cluster);
+    store.clusters().update(cluster.name(), c -> c.withIntent(Intents.begun(c.intent(), step)));
+    Optional<String> refusal =
+        switch (step) {
+          case Step.Compact(long kept) -> refusal(etcd.compact(access, kept));
+          case Step.Defragment(MemberName member) -> refusal(etcd.defragment(access, member));
+          case Step.ClearAlarm(String kind) -> clearAlarms(access, view, kind);
+        };
+    if (refusal.isEmpty()) {
+      store
+          .clusters()
+          .update(cluster.name(), c -> c.withIntent(Intents.confirmed(c.intent(), step)));
+    }
+    return refusal;
+  }
+
+  /** Etcd has one alarm for each member that has raised it. */
+  private Optional<String> clearAlarms(EtcdAccess access, ClusterView view, String kind) {
+    return view.etcd().alarms().stream()
+        .filter(alarm -> alarm.kind().equals(kind))
+        .flatMap(alarm -> refusal(etcd.disarm(access, alarm)).stream())
+        .findFirst();
   }
 
   /** Etcd first validates the downgrade, which changes nothing. */

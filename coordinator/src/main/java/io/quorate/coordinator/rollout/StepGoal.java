@@ -44,6 +44,7 @@ final class StepGoal {
       case Step.SaveSnapshot save -> Optional.empty();
       case Step.ExportData export -> Optional.empty();
       case Step.Downgrade downgrade -> Optional.empty();
+      case Step.OnDatabase work -> Optional.empty();
       case Step.Note note -> Optional.of(true);
     };
   }

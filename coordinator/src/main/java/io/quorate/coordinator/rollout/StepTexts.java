@@ -1,5 +1,6 @@
 package io.quorate.coordinator.rollout;
 
+import io.quorate.common.model.MemberName;
 import io.quorate.coordinator.plan.Intent;
 import io.quorate.coordinator.plan.Situation;
 import io.quorate.coordinator.plan.Step;
@@ -25,6 +26,8 @@ public final class StepTexts {
       case Step.MoveLeader move -> move.to().value();
       case Step.SaveSnapshot save -> save.from().value();
       case Step.ExportData export -> export.member().value();
+      case Step.Defragment defragment -> defragment.member().value();
+      case Step.OnDatabase work -> "";
       case Step.Downgrade downgrade -> "";
       case Step.Note note -> "";
     };
@@ -56,6 +59,13 @@ public final class StepTexts {
       case Step.MoveLeader move -> "leader now, in place of " + move.from();
       case Step.SaveSnapshot save -> newestSnapshot(latest);
       case Step.ExportData export -> "data copied from " + export.host();
+      case Step.Compact compact -> "history compacted";
+      case Step.Defragment(MemberName member) ->
+          new Situation(latest.cluster().spec(), latest.view())
+              .database(member)
+              .map(database -> "defragmented to " + size(database.bytes()))
+              .orElse("defragmented");
+      case Step.ClearAlarm(String kind) -> "alarm %s cleared".formatted(kind);
       case Step.Downgrade downgrade -> "";
       case Step.Note note -> "";
     };
@@ -120,6 +130,7 @@ public final class StepTexts {
       case Step.MoveLeader move -> "leader to " + subject;
       case Step.SaveSnapshot save -> "snapshot";
       case Step.ExportData export -> "copy " + subject;
+      case Step.OnDatabase work -> work.describe();
       case Step.Downgrade downgrade ->
           downgrade.action() == Step.DowngradeAction.ENABLE
               ? "enable downgrade"

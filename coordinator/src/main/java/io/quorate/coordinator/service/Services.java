@@ -2,6 +2,7 @@ package io.quorate.coordinator.service;
 
 import io.quorate.coordinator.service.adopt.AdoptionService;
 import io.quorate.coordinator.service.adopt.ExpiredCertificates;
+import io.quorate.coordinator.service.maintain.MaintenanceService;
 import io.quorate.coordinator.store.Audit;
 
 /** The services that the API calls. */
@@ -15,6 +16,7 @@ public record Services(
     ExpiredCertificates certificates,
     ReleaseService releases,
     SnapshotService snapshots,
+    MaintenanceService maintenance,
     ActivityService activity,
     OperatorService operators,
     CoordinatorService coordinator,

@@ -20,7 +20,7 @@ import java.util.TreeMap;
  * in. The members have the order of the file.
  *
  * <p>{@code management} is empty for a cluster that Quorate manages, and {@code http} for one that
- * uses only https.
+ * uses only https. Without {@code maintenance}, Quorate maintains the databases only on command.
  *
  * <p>The coordinator stores it as JSON. A renamed component could not be read any more.
  */
@@ -35,7 +35,8 @@ public record ClusterSpec(
     Backup backup,
     Policies policies,
     Optional<Management> management,
-    Optional<Http> http) {
+    Optional<Http> http,
+    Optional<Maintenance> maintenance) {
   public ClusterSpec {
     members = List.copyOf(members);
     settings = Collections.unmodifiableSortedMap(new TreeMap<>(settings));
@@ -57,7 +58,8 @@ public record ClusterSpec(
         backup,
         policies,
         management,
-        http);
+        http,
+        maintenance);
   }
 
   public ClusterSpec withMembers(List<Member> others) {
@@ -72,7 +74,8 @@ public record ClusterSpec(
         backup,
         policies,
         management,
-        http);
+        http,
+        maintenance);
   }
 
   /** True if Quorate must not change anything on the hosts of this cluster. */
@@ -145,6 +148,29 @@ public record ClusterSpec(
       long maximumLag, Duration maximumFsyncP99, Duration snapshotAge, double freeDiskRatio) {}
 
   public record Backup(Optional<Duration> every, int keep, Optional<Duration> keepFor) {}
+
+  /**
+   * What Quorate does with the databases without a command.
+   *
+   * @param window when members are defragmented; empty for never
+   * @param freePercent a member is defragmented if this share of its database is free
+   * @param freeBytes and also this much
+   * @param compareEvery how often the data of the members is compared; empty for never
+   */
+  public record Maintenance(
+      Optional<MaintenanceWindow> window,
+      int freePercent,
+      long freeBytes,
+      boolean repairFullDatabase,
+      Optional<Duration> compareEvery) {
+    public static final Maintenance ON_COMMAND =
+        new Maintenance(Optional.empty(), 45, 100L << 20, false, Optional.empty());
+
+    public boolean isFragmented(long bytes, long inUseBytes) {
+      long free = bytes - inUseBytes;
+      return free >= freeBytes && 100.0 * free >= (double) freePercent * bytes;
+    }
+  }
 
   /**
    * What the owner allows or prefers.

@@ -53,6 +53,7 @@ final class SpecReader {
           "certificates",
           "rollout",
           "backup",
+          "maintenance",
           "unit",
           "spares",
           "replaceAfter",
@@ -91,6 +92,7 @@ final class SpecReader {
     Certificates certificates = certificates(root);
     Rollout rollout = new RolloutReader(problems).read(root, members);
     Backup backup = backup(root);
+    Optional<ClusterSpec.Maintenance> maintenance = MaintenanceReader.read(root);
     Policies policies = policies(root, allowEven, members);
     if (problems.hasErrors() || cluster.isEmpty() || version.isEmpty()) {
       return Optional.empty();
@@ -107,7 +109,8 @@ final class SpecReader {
             backup,
             policies,
             management,
-            http));
+            http,
+            maintenance));
   }
 
   private static Optional<Management> management(Section root) {

@@ -135,7 +135,8 @@ public final class SpecText {
                 spec.backup(),
                 spec.policies(),
                 spec.management(),
-                spec.http()));
+                spec.http(),
+                spec.maintenance()));
   }
 
   /** Adds hazards to those that the file already accepts. */
@@ -258,7 +259,8 @@ public final class SpecText {
         spec.backup(),
         policies,
         spec.management(),
-        spec.http());
+        spec.http(),
+        spec.maintenance());
   }
 
   /**

@@ -74,6 +74,7 @@ public final class FakeServices {
         certificates,
         catalogue,
         new Snapshots(),
+        new FakeMaintenance(told),
         new Activity(),
         operators,
         new FakeCoordinator(told),

@@ -40,6 +40,7 @@ class RolesTest {
           Map.entry(Requests.Readdress.class, "{\"address\":\"10.77.0.99\"}"),
           Map.entry(Requests.Replace.class, "{\"with\":\"node-4\"}"),
           Map.entry(Requests.Move.class, "{\"to\":\"node-4\"}"),
+          Map.entry(Requests.Defragment.class, "{}"),
           Map.entry(Requests.Restart.class, "{}"),
           Map.entry(Requests.RotateCertificates.class, "{}"),
           Map.entry(Requests.ReplaceAuthorities.class, "{\"phase\":\"start\"}"),

@@ -68,6 +68,18 @@ class ScreensTest {
   }
 
   @Test
+  void maintenance() {
+    everyFormat("alarm", "list", "prod");
+    line.run("alarm", "clear", "prod");
+    line.run("alarm", "clear", "prod", "-y", "--detach");
+    line.run("defrag", "prod", "-y");
+    line.run("defrag", "prod", "-y", "--all", "--detach");
+    line.run("compact", "prod", "-y", "--keep", "1000", "--detach");
+    line.run("compact", "prod", "-y", "--keep=-1");
+    Golden.transcript("maintenance", line.transcript());
+  }
+
+  @Test
   void plan() {
     everyFormat("plan", "-f", file);
     line.services().plan(ViewSamples.nothingToDo());

@@ -55,6 +55,7 @@ public final class Samples {
             Optional.empty(),
             Set.of("disk.space")),
         Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 
@@ -71,7 +72,9 @@ public final class Samples {
         List.of(),
         Optional.empty(),
         Optional.empty(),
-        false);
+        false,
+        Optional.empty(),
+        Optional.empty());
   }
 
   /** An intent in which nothing is at its default. */
@@ -106,7 +109,9 @@ public final class Samples {
                 "restart etcd-2",
                 NOW.plusNanos(1))),
         Optional.empty(),
-        false);
+        false,
+        Optional.empty(),
+        Optional.empty());
   }
 
   public static Clusters.Cluster cluster(String version, Intent intent) {

@@ -1,5 +1,6 @@
 package io.quorate.lab.sim;
 
+import io.quorate.common.model.MemberName;
 import io.quorate.coordinator.etcd.EtcdAccess;
 import io.quorate.coordinator.etcd.EtcdAdmin;
 import io.quorate.coordinator.etcd.EtcdResult;
@@ -100,6 +101,16 @@ final class UnreliableEtcd implements EtcdAdmin {
   @Override
   public EtcdResult<Nothing> moveLeader(EtcdAccess access, long toId) {
     return shaken(() -> etcd.moveLeader(access, toId));
+  }
+
+  @Override
+  public EtcdResult<Nothing> compact(EtcdAccess access, long keptRevisions) {
+    return shaken(() -> etcd.compact(access, keptRevisions));
+  }
+
+  @Override
+  public EtcdResult<Nothing> defragment(EtcdAccess access, MemberName member) {
+    return shaken(() -> etcd.defragment(access, member));
   }
 
   @Override

@@ -11,6 +11,7 @@ import io.quorate.coordinator.cli.core.Confirmation;
 import io.quorate.coordinator.cli.core.ExitCode;
 import io.quorate.coordinator.cli.core.Session;
 import io.quorate.coordinator.cli.screen.StatusScreen;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Command;
@@ -129,6 +130,27 @@ public final class MemberCommand {
                     path(cluster, member) + "/move",
                     new Requests.Move(host, address, Optional.of(way.how())),
                     Changed.class));
+  }
+
+  @Command(
+      name = "isolate",
+      description =
+          "Compare the data of the members, and stop the one whose data differs. Then exits with 1, because it must be replaced")
+  int isolate(
+      @Parameters(paramLabel = "CLUSTER") String cluster,
+      @Option(
+              names = {"-y", "--yes"},
+              description = "do not ask")
+          boolean yes,
+      @Mixin WaitOptions wait) {
+    String question =
+        "Stop the member of %s whose data differs, if there is one?".formatted(cluster);
+    String path = "/v1/clusters/" + Api.encoded(cluster) + "/isolate";
+    return change(
+        question,
+        yes,
+        wait,
+        () -> session.api().withDeadline(Duration.ofMinutes(15)).post(path, Changed.class));
   }
 
   @Command(

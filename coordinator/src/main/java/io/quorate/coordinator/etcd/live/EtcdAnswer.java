@@ -15,6 +15,7 @@ import io.quorate.coordinator.plan.EtcdView.Versions;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -32,7 +33,9 @@ record EtcdAnswer(
     Optional<MemberListResponse> ownList,
     Optional<String> clusterVersion,
     Optional<MemberListResponse> agreedList) {
-  private static final Pattern ALARM = Pattern.compile("memberID:(\\d+)\\s+alarm:(\\w+)");
+  /** If etcd does not know which member is corrupt, the id is 0, and is left out. */
+  private static final Pattern ALARM = Pattern.compile("(?:memberID:(\\d+)\\s+)?alarm:(\\w+)");
+
   private static final Pattern VERSION = Pattern.compile("v?(\\d+\\.\\d+\\.\\d+)");
   private static final EtcdVersion UNKNOWN_VERSION = new EtcdVersion(0, 0, 0);
 
@@ -94,7 +97,10 @@ record EtcdAnswer(
   private static Stream<Alarm> alarm(String error) {
     Matcher matcher = ALARM.matcher(error);
     return matcher.find()
-        ? Stream.of(new Alarm(Long.parseUnsignedLong(matcher.group(1)), matcher.group(2)))
+        ? Stream.of(
+            new Alarm(
+                Long.parseUnsignedLong(Objects.requireNonNullElse(matcher.group(1), "0")),
+                matcher.group(2)))
         : Stream.empty();
   }
 

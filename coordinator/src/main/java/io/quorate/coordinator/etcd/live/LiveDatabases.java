@@ -6,6 +6,7 @@ import io.quorate.coordinator.etcd.Databases;
 import io.quorate.coordinator.etcd.EtcdAccess;
 import io.quorate.coordinator.etcd.EtcdRefusal;
 import io.quorate.coordinator.etcd.EtcdResult;
+import io.quorate.coordinator.etcd.MemberInspector;
 import io.quorate.coordinator.etcd.rpc.HashKVResponse;
 import io.vertx.core.Vertx;
 import java.io.IOException;
@@ -16,8 +17,9 @@ import java.util.Optional;
  * Reads the content of real etcd members. Each call opens a connection of its own, so that a large
  * transfer does not delay the observations.
  */
-public final class LiveDatabases implements Databases {
+public final class LiveDatabases implements Databases, MemberInspector {
   private static final Duration COUNTING = Duration.ofSeconds(60);
+  private static final Duration SHORT_QUESTION = Duration.ofSeconds(5);
 
   private final Vertx vertx;
   private final Duration silence;
@@ -47,19 +49,57 @@ public final class LiveDatabases implements Databases {
 
   @Override
   public EtcdResult<KeySpace> keySpace(EtcdAccess access, MemberName member, long revision) {
+    return ask(
+        access,
+        member,
+        COUNTING,
+        (connection, deadline) -> {
+          HashKVResponse hash = connection.hash(revision, deadline);
+          return new KeySpace(
+              connection.keys(revision, deadline),
+              Integer.toUnsignedLong(hash.getHash()),
+              hash.getCompactRevision());
+        });
+  }
+
+  @Override
+  public EtcdResult<Long> revision(EtcdAccess access, MemberName member) {
+    return ask(
+        access,
+        member,
+        SHORT_QUESTION,
+        (connection, deadline) -> connection.status(deadline).getHeader().getRevision());
+  }
+
+  @Override
+  public EtcdResult<MemberInspector.Hash> hash(
+      EtcdAccess access, MemberName member, long revision) {
+    return ask(
+        access,
+        member,
+        COUNTING,
+        (connection, deadline) -> {
+          HashKVResponse hash = connection.hash(revision, deadline);
+          return new MemberInspector.Hash(
+              revision == 0 ? hash.getHeader().getRevision() : revision,
+              hash.getCompactRevision(),
+              Integer.toUnsignedLong(hash.getHash()));
+        });
+  }
+
+  private interface Question<T> {
+    T ask(MemberConnection connection, Deadline deadline) throws CallFailed;
+  }
+
+  private <T> EtcdResult<T> ask(
+      EtcdAccess access, MemberName member, Duration longest, Question<T> question) {
     Optional<EtcdAccess.Target> target = access.target(member);
     if (target.isEmpty()) {
       return new EtcdResult.Refused<>(EtcdRefusal.MEMBER_NOT_FOUND, "no endpoint for " + member);
     }
-    Deadline deadline = Deadline.in(COUNTING);
     try (MemberConnection connection =
         MemberConnection.forBulk(vertx, target.get().clientUrl(), access.tls(target.get()))) {
-      HashKVResponse hash = connection.hash(revision, deadline);
-      return new EtcdResult.Ok<>(
-          new KeySpace(
-              connection.keys(revision, deadline),
-              Integer.toUnsignedLong(hash.getHash()),
-              hash.getCompactRevision()));
+      return new EtcdResult.Ok<>(question.ask(connection, Deadline.in(longest)));
     } catch (CallFailed e) {
       return e.asResult();
     }

@@ -1,5 +1,6 @@
 package io.quorate.coordinator.etcd.live;
 
+import io.quorate.common.model.MemberName;
 import io.quorate.coordinator.etcd.EtcdAccess;
 import io.quorate.coordinator.etcd.EtcdAdmin;
 import io.quorate.coordinator.etcd.EtcdRefusal;
@@ -15,6 +16,7 @@ import io.quorate.coordinator.plan.EtcdView;
 import io.quorate.coordinator.plan.EtcdView.Endpoint;
 import io.quorate.coordinator.plan.EtcdView.MemberList;
 import io.vertx.core.Vertx;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
@@ -39,6 +41,10 @@ import org.slf4j.LoggerFactory;
 public final class LiveEtcd implements EtcdAdmin {
   private static final Logger LOG = LoggerFactory.getLogger(LiveEtcd.class);
 
+  /** For a compaction or a defragmentation. Half of the default {@code progressDeadline}. */
+  private static final Duration LONG_WORK = Duration.ofMinutes(5);
+
+  private final Vertx vertx;
   private final Supplier<Optional<String>> objection;
   private final EtcdChannels connections;
   private final MemberPoller poller;
@@ -58,6 +64,7 @@ public final class LiveEtcd implements EtcdAdmin {
    *     send it
    */
   public LiveEtcd(Vertx vertx, Deadlines deadlines, Supplier<Optional<String>> objection) {
+    this.vertx = vertx;
     this.objection = objection;
     this.connections = new EtcdChannels(vertx, deadlines.change().plus(deadlines.observation()));
     this.poller = new MemberPoller(connections);
@@ -167,6 +174,55 @@ public final class LiveEtcd implements EtcdAdmin {
                       return Nothing.NOTHING;
                     }))
         .orElseGet(() -> new Refused<>(EtcdRefusal.NO_LEADER, "no leader could be reached"));
+  }
+
+  @Override
+  public EtcdResult<Nothing> compact(EtcdAccess access, long keptRevisions) {
+    List<EtcdAnswer> voters =
+        poller.statuses(access, Deadline.in(deadlines.observation())).stream()
+            .filter(answer -> !answer.status().getIsLearner())
+            .toList();
+    if (voters.isEmpty()) {
+      return new Refused<>(EtcdRefusal.UNREACHABLE, "no member answered");
+    }
+    long newest =
+        voters.stream().mapToLong(it -> it.status().getHeader().getRevision()).max().orElseThrow();
+    long revision = Math.max(1, newest - keptRevisions);
+    Deadline deadline = Deadline.in(LONG_WORK);
+    return voters.stream()
+        .map(
+            voter -> longWork(access, voter.target(), member -> member.compact(revision, deadline)))
+        .filter(result -> !result.ok())
+        .findFirst()
+        .orElseGet(() -> new Ok<>(Nothing.NOTHING));
+  }
+
+  @Override
+  public EtcdResult<Nothing> defragment(EtcdAccess access, MemberName name) {
+    return access
+        .target(name)
+        .map(
+            target -> longWork(access, target, member -> member.defragment(Deadline.in(LONG_WORK))))
+        .orElseGet(() -> new Refused<>(EtcdRefusal.MEMBER_NOT_FOUND, "no endpoint for " + name));
+  }
+
+  private interface Work {
+    void run(MemberConnection member) throws CallFailed;
+  }
+
+  /** Uses a connection of its own, because the shared ones are closed when they are silent. */
+  private EtcdResult<Nothing> longWork(EtcdAccess access, EtcdAccess.Target target, Work work) {
+    Optional<String> reason = objection.get();
+    if (reason.isPresent()) {
+      return new Refused<>(EtcdRefusal.OTHER, reason.get());
+    }
+    try (MemberConnection member =
+        MemberConnection.forBulk(vertx, target.clientUrl(), access.tls(target))) {
+      work.run(member);
+      return new Ok<>(Nothing.NOTHING);
+    } catch (CallFailed e) {
+      return e.asResult();
+    }
   }
 
   @Override

@@ -9,6 +9,8 @@ import io.quorate.coordinator.etcd.rpc.AlarmRequest;
 import io.quorate.coordinator.etcd.rpc.AlarmResponse;
 import io.quorate.coordinator.etcd.rpc.AuthenticateRequest;
 import io.quorate.coordinator.etcd.rpc.AuthenticateResponse;
+import io.quorate.coordinator.etcd.rpc.CompactionRequest;
+import io.quorate.coordinator.etcd.rpc.DefragmentRequest;
 import io.quorate.coordinator.etcd.rpc.DowngradeRequest;
 import io.quorate.coordinator.etcd.rpc.DowngradeResponse;
 import io.quorate.coordinator.etcd.rpc.HashKVRequest;
@@ -83,6 +85,10 @@ final class MemberConnection implements AutoCloseable {
       method("Maintenance", "Snapshot", SnapshotResponse.getDefaultInstance());
   private static final ServiceMethod<HashKVResponse, HashKVRequest> HASH =
       method("Maintenance", "HashKV", HashKVResponse.getDefaultInstance());
+  private static final ServiceMethod<OnlyHeader, CompactionRequest> COMPACT =
+      method("KV", "Compact", OnlyHeader.getDefaultInstance());
+  private static final ServiceMethod<OnlyHeader, DefragmentRequest> DEFRAGMENT =
+      method("Maintenance", "Defragment", OnlyHeader.getDefaultInstance());
   private static final ServiceMethod<AlarmResponse, AlarmRequest> ALARM =
       method("Maintenance", "Alarm", AlarmResponse.getDefaultInstance());
   private static final ServiceMethod<DowngradeResponse, DowngradeRequest> DOWNGRADE =
@@ -242,6 +248,27 @@ final class MemberConnection implements AutoCloseable {
   /** Returns the hash of all keys up to a revision. */
   HashKVResponse hash(long revision, Deadline deadline) throws CallFailed {
     return call(HASH, HashKVRequest.newBuilder().setRevision(revision).build(), deadline);
+  }
+
+  /**
+   * Returns when this member has freed the space. If the revision is compacted already, etcd also
+   * waits for that before it refuses the request.
+   */
+  void compact(long revision, Deadline deadline) throws CallFailed {
+    try {
+      call(
+          COMPACT,
+          CompactionRequest.newBuilder().setRevision(revision).setPhysical(true).build(),
+          deadline);
+    } catch (CallFailed e) {
+      if (EtcdRefusal.of(String.valueOf(e.getMessage())) != EtcdRefusal.COMPACTED) {
+        throw e;
+      }
+    }
+  }
+
+  void defragment(Deadline deadline) throws CallFailed {
+    call(DEFRAGMENT, DefragmentRequest.getDefaultInstance(), deadline);
   }
 
   /** Requests a snapshot of the database. The parts of the response go to {@code pieces}. */

@@ -12,7 +12,8 @@ import java.util.Optional;
     does =
         """
         Holds a step that stops or adds a member while etcd has raised an alarm. The owner can
-        accept a full database with `--accept alarm.nospace`.
+        accept a full database with `--accept alarm.nospace`. The steps of `quorate alarm clear` are not
+        held.
         """,
     why =
         """
@@ -40,8 +41,8 @@ public final class AlarmGate implements Gate {
                     Code.Q3009,
                     "alarm %s of member %s".formatted(a.kind(), Long.toHexString(a.memberId())),
                     a.kind().equals(Situation.NOSPACE)
-                        ? "make room (quorate explain Q2103); or raise quota-backend-bytes in the"
-                            + " file and apply it with --accept alarm.nospace"
+                        ? "quorate alarm clear %s; or raise quota-backend-bytes in the file and apply it with --accept alarm.nospace"
+                            .formatted(situation.wanted().cluster())
                         : "quorate explain Q3009"));
   }
 }

@@ -20,7 +20,8 @@ import java.util.stream.Stream;
         """
         Holds a step that stops a member while the disk of any member is slower than
         `maximumFsyncP99`, or has less free space than the size of the database times
-        `freeDisk`. A member may be removed in any case.
+        `freeDisk`. A member may be removed in any case. A defragmentation only needs space for a copy
+        of the data in use, on the disk of its own member.
         """,
     why =
         """
@@ -33,6 +34,10 @@ public final class DiskGate implements Gate {
 
   @Override
   public Optional<Problem> hold(Step step, Situation situation) {
+    if (step instanceof Step.Defragment(MemberName member)) {
+      long inUse = situation.database(member).map(EtcdView.Database::inUseBytes).orElse(0L);
+      return full(member, inUse + inUse / 10, situation);
+    }
     List<MemberName> stopped = situation.stoppedBy(step);
     if (!situation.mustServe() || step instanceof Step.RemoveMember || stopped.isEmpty()) {
       return Optional.empty();
@@ -46,7 +51,7 @@ public final class DiskGate implements Gate {
                 Stream.concat(
                         stopped.stream(),
                         situation.wanted().members().stream().map(ClusterSpec.Member::name))
-                    .flatMap(n -> full(n, situation).stream())
+                    .flatMap(n -> full(n, reserve(n, situation), situation).stream())
                     .findFirst());
   }
 
@@ -74,15 +79,13 @@ public final class DiskGate implements Gate {
                         d.path(), host.name(), d.fsync().p99Micros() / 1000, maximumMicros / 1000));
   }
 
+  private static long reserve(MemberName name, Situation situation) {
+    long database = situation.database(name).map(EtcdView.Database::bytes).orElse(0L);
+    return (long) (database * situation.wanted().rollout().gates().freeDiskRatio());
+  }
+
   /** The space in which agents pack data does not count: etcd does not write there. */
-  private static Optional<Problem> full(MemberName name, Situation situation) {
-    long database =
-        situation
-            .endpoint(name)
-            .flatMap(EtcdView.Endpoint::status)
-            .map(s -> s.database().bytes())
-            .orElse(0L);
-    double ratio = situation.wanted().rollout().gates().freeDiskRatio();
+  private static Optional<Problem> full(MemberName name, long needed, Situation situation) {
     return situation
         .wanted()
         .member(name)
@@ -92,18 +95,17 @@ public final class DiskGate implements Gate {
                 h.disks().stream()
                     .filter(d -> d.cluster().equals(situation.wanted().cluster()))
                     .filter(d -> d.measured() && !d.purpose().equals(HostReport.Disk.SCRATCH))
-                    .filter(d -> d.space().freeBytes() < database * ratio)
+                    .filter(d -> d.space().freeBytes() < needed)
                     .findFirst()
                     .map(
                         d ->
                             Problem.of(
                                 Code.Q2014,
-                                "%d MiB free under %s on %s; %.0f times the database of %d MiB is needed"
+                                "%d MiB are free under %s on %s, and %d MiB are needed"
                                     .formatted(
                                         d.space().freeBytes() >> 20,
                                         d.path(),
                                         h.name(),
-                                        ratio,
-                                        database >> 20))));
+                                        needed >> 20))));
   }
 }

@@ -32,6 +32,7 @@ public final class LoginGate implements Gate {
               case Step.RemoveMember remove -> true;
               case Step.UpdatePeerUrl update -> true;
               case Step.Downgrade downgrade -> true;
+              case Step.OnDatabase work -> true;
               case Step.Configure configure -> false;
               case Step.Forget forget -> false;
               case Step.ExportData export -> false;

@@ -17,7 +17,8 @@ import java.util.Optional;
         """
         Holds a step that stops or removes a voter if the remaining healthy voters would be no
         quorum. A voter that is configured to stop counts as stopped. A voter that is already down
-        may be restarted. A cluster of one or two members needs `allowDowntime: true` for a restart.
+        may be restarted. A cluster of one or two members needs `allowDowntime: true` for a restart,
+        and for a defragmentation unless its database is full.
         """,
     why =
         """
@@ -51,7 +52,10 @@ final class QuorumGate implements Gate {
     }
     // Not for a removal: the cluster would stay without a quorum, not only for the time of a
     // restart.
-    boolean allowsDowntime = situation.wanted().policies().allowDowntime() && voters <= 2;
+    boolean repairsFullDatabase =
+        step instanceof Step.Defragment && situation.hasAlarm(Situation.NOSPACE);
+    boolean allowsDowntime =
+        (situation.wanted().policies().allowDowntime() || repairsFullDatabase) && voters <= 2;
     if (allowsDowntime && !isRemoval) {
       return Optional.empty();
     }
@@ -59,7 +63,11 @@ final class QuorumGate implements Gate {
         voters <= 2 && !isRemoval
             ? Problem.of(
                 Code.Q3103,
-                "a cluster of %d cannot serve while %s restarts".formatted(voters, stopped.get(0)),
+                "a cluster of %d cannot serve while %s %s"
+                    .formatted(
+                        voters,
+                        stopped.get(0),
+                        step instanceof Step.Defragment ? "is defragmented" : "restarts"),
                 "set allowDowntime: true in its file, or grow it to three first")
             : Problem.of(
                 Code.Q3102,
@@ -106,7 +114,8 @@ final class QuorumGate implements Gate {
   private static boolean canStopVoter(Step step) {
     return step instanceof Step.Configure
         || step instanceof Step.RemoveMember
-        || step instanceof Step.UpdatePeerUrl;
+        || step instanceof Step.UpdatePeerUrl
+        || step instanceof Step.Defragment;
   }
 
   /** Restarting members that are down costs nothing, and may bring the quorum back. */

@@ -22,7 +22,12 @@ final class LeaderTransfer {
       Situation situation, MemberName from, Collection<MemberName> candidates) {
     return situation.voters().stream()
         .filter(v -> situation.nameOf(v).filter(candidates::contains).isPresent())
-        .filter(v -> situation.nameOf(v).filter(n -> !n.equals(from)).isPresent())
+        .filter(
+            v ->
+                situation
+                    .nameOf(v)
+                    .filter(n -> !n.equals(from) && !situation.isIsolated(n))
+                    .isPresent())
         .filter(situation::healthy)
         .min(
             Comparator.comparing(

@@ -29,11 +29,14 @@ public final class Rules {
           new FailedMemberRule(),
           new MemberListRule(),
           // From here on, a quorum answers, and its member list has only known members.
+          // Before UnfinishedChangeRule, which would start the isolated member again.
+          new IsolationRule(),
           new UnfinishedChangeRule(),
           new LearnerRule(),
           // From here on, all members are voters, so only one membership change is under way.
           new MoveRule(),
           new AddressChangeRule(),
+          new DatabaseRule(),
           new AddMemberRule(),
           new RejectedClientsRule(),
           new UpdateMembersRule(),

@@ -29,6 +29,7 @@ final class SafetySnapshot {
     }
     return situation.inUpdateOrder().stream()
         .filter(m -> situation.healthy(m.name()) && situation.connected(m.host()))
+        .filter(m -> !situation.isIsolated(m.name()))
         .findFirst()
         .flatMap(m -> Rule.act(new Step.SaveSnapshot(m.name(), m.host())));
   }

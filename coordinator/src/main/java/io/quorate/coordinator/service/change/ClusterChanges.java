@@ -254,7 +254,21 @@ public final class ClusterChanges {
       Cluster existing, String title, UnaryOperator<Cluster> change, Caller by) {
     refuseIfUnfinished(existing, by);
     Instant now = context.now();
-    update(existing, c -> running(change.apply(c), by, now));
+    update(
+        existing,
+        c -> {
+          // Somebody may have paused the cluster, or begun another such change, since it was read.
+          if (!c.intent().control().since().equals(existing.intent().control().since())) {
+            throw Problem.of(
+                    Code.Q1304,
+                    "%s has just requested something else for %s"
+                        .formatted(c.intent().control().by(), c.name()),
+                    "quorate rollout status " + c.name())
+                .withState("nothing was changed")
+                .asException();
+          }
+          return running(c, change, by, now);
+        });
     Cluster after = context.cluster(existing.name().value());
     return startRollout(
         after.spec(), existing.applied(), after.intent().revision(), title, by, now);
@@ -288,13 +302,17 @@ public final class ClusterChanges {
   public Changed repair(Cluster existing, String title, UnaryOperator<Cluster> change, Caller by) {
     RolloutControl.refuseIfDeleting(existing);
     Instant now = context.now();
-    update(existing, c -> running(change.apply(c), by, now));
+    update(existing, c -> running(c, change, by, now));
     return startRollout(
         existing.spec(), existing.applied(), existing.intent().revision(), title, by, now);
   }
 
-  /** Ends a pause, an abort or a failure. */
-  private static Cluster running(Cluster cluster, Caller by, Instant now) {
+  /** Ends a pause, an abort or a failure. A maintenance that has stopped is not continued. */
+  private static Cluster running(
+      Cluster before, UnaryOperator<Cluster> change, Caller by, Instant now) {
+    Cluster cluster =
+        change.apply(
+            before.withIntent(Intents.withDatabaseWork(before.intent(), Optional.empty())));
     Intent.Control control =
         new Intent.Control(Intent.Mode.RUNNING, by.name(), "", List.of(), false, now);
     Intent intent = Intents.withControl(cluster.intent(), control);

@@ -29,6 +29,12 @@ public final class FormerUnitsReturn {
             .map(Issued::document)
             .toList();
     Situation situation = new Situation(existing.spec(), context.latest(existing).view());
+    if (existing.intent().isolation().isPresent()) {
+      throw refused(
+          "a member of %s has wrong data, and its former unit would start it again"
+              .formatted(existing.name()),
+          "replace it first: quorate status " + existing.name());
+    }
     boolean canReturn =
         existing.spec().isWatched()
             || (!members.isEmpty()

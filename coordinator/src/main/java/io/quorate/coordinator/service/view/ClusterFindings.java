@@ -13,6 +13,7 @@ import io.quorate.coordinator.plan.ClusterView.HostView;
 import io.quorate.coordinator.plan.ClusterView.Placement;
 import io.quorate.coordinator.plan.Decision;
 import io.quorate.coordinator.plan.EtcdView;
+import io.quorate.coordinator.plan.Quotas;
 import io.quorate.coordinator.plan.Situation;
 import io.quorate.coordinator.plan.gate.DiskGate;
 import io.quorate.coordinator.plan.gate.LoginGate;
@@ -40,7 +41,6 @@ final class ClusterFindings {
   private static final Duration AUTHORITY_SOON = Duration.ofDays(90);
 
   private static final long CLOCK_OFFSET_MILLIS = 5_000;
-  private static final double NEAR_QUOTA = 0.95;
 
   private final Cluster cluster;
   private final Situation situation;
@@ -101,7 +101,7 @@ final class ClusterFindings {
         .endpoint(member.name())
         .flatMap(EtcdView.Endpoint::status)
         .map(EtcdView.Status::database)
-        .filter(d -> d.bytes() > Quotas.of(d, cluster.spec()) * NEAR_QUOTA)
+        .filter(d -> Quotas.isNearlyFull(d, cluster.spec()))
         .ifPresent(
             d ->
                 add(
@@ -257,7 +257,7 @@ final class ClusterFindings {
           Code.Q2103,
           "alarm %s of member %s".formatted(alarm.kind(), Long.toHexString(alarm.memberId())),
           "",
-          "quorate explain Q2103");
+          "quorate alarm clear " + cluster.name());
     }
   }
 

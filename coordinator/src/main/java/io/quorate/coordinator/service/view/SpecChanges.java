@@ -5,6 +5,7 @@ import io.quorate.common.model.Setting;
 import io.quorate.coordinator.apiv1.PlanView;
 import io.quorate.coordinator.apiv1.PlanView.Change;
 import io.quorate.coordinator.apiv1.PlanView.Kind;
+import io.quorate.coordinator.plan.Quotas;
 import io.quorate.coordinator.spec.ClusterSpec;
 import java.util.ArrayList;
 import java.util.List;
@@ -64,6 +65,12 @@ final class SpecChanges {
     }
     section(cluster, "rollout", before.rollout(), now.rollout(), "at once, nothing restarts");
     section(cluster, "backup", before.backup(), now.backup(), "at once, nothing restarts");
+    section(
+        cluster,
+        "maintenance",
+        before.maintenance().orElse(ClusterSpec.Maintenance.ON_COMMAND),
+        now.maintenance().orElse(ClusterSpec.Maintenance.ON_COMMAND),
+        "at once, nothing restarts");
     section(cluster, "policy", before.policies(), now.policies(), "at once, nothing restarts");
   }
 

@@ -14,6 +14,7 @@ import io.quorate.coordinator.plan.ClusterView.Placement;
 import io.quorate.coordinator.plan.EtcdView;
 import io.quorate.coordinator.plan.Intent;
 import io.quorate.coordinator.plan.MemberProcess;
+import io.quorate.coordinator.plan.Quotas;
 import io.quorate.coordinator.plan.Situation;
 import io.quorate.coordinator.rollout.ClusterWorker.Latest;
 import io.quorate.coordinator.service.context.ServiceContext;

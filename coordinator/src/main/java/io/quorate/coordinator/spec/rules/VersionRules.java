@@ -111,7 +111,20 @@ public final class VersionRules {
   private static final List<EtcdVersion> MIXES_HTTP_WELL =
       List.of(new EtcdVersion(3, 4, 25), new EtcdVersion(3, 5, 8));
 
+  private static final List<EtcdVersion> DEFRAGMENTS_SAFELY =
+      List.of(new EtcdVersion(3, 4, 38), new EtcdVersion(3, 5, 23), new EtcdVersion(3, 6, 5));
+
   private VersionRules() {}
+
+  /**
+   * Older releases can corrupt a member that receives a snapshot from the leader while it is
+   * defragmented. Returns the release that fixes this; empty if this version has the fix.
+   */
+  public static Optional<EtcdVersion> fixOfDefragmentation(EtcdVersion version) {
+    return DEFRAGMENTS_SAFELY.stream()
+        .filter(fixed -> version.sameMinor(fixed) && version.compareTo(fixed) < 0)
+        .findFirst();
+  }
 
   /** True if clients that use http often fail when etcd also accepts https at the same port. */
   public static boolean failsWithHttpBesideHttps(EtcdVersion version) {

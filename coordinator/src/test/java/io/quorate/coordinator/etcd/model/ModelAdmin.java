@@ -1,6 +1,7 @@
 package io.quorate.coordinator.etcd.model;
 
 import io.quorate.common.model.EtcdVersion;
+import io.quorate.common.model.MemberName;
 import io.quorate.coordinator.etcd.EtcdAccess;
 import io.quorate.coordinator.etcd.EtcdAdmin;
 import io.quorate.coordinator.etcd.EtcdRefusal;
@@ -176,6 +177,19 @@ final class ModelAdmin implements EtcdAdmin {
     return leader.get().memberId == toId || cluster.moveLeader(toId)
         ? done()
         : new Unknown<>("etcdserver: request timed out, leader transfer took too long");
+  }
+
+  /** The model has no history. */
+  @Override
+  public EtcdResult<Nothing> compact(EtcdAccess access, long keptRevisions) {
+    return change(access, 0, (asked, cluster) -> done());
+  }
+
+  @Override
+  public EtcdResult<Nothing> defragment(EtcdAccess access, MemberName member) {
+    return access.target(member).flatMap(view::answering).isPresent()
+        ? done()
+        : new Unknown<>("no answer in time");
   }
 
   @Override

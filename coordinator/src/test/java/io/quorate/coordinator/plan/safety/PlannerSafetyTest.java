@@ -192,7 +192,8 @@ class PlannerSafetyTest {
               wanted.backup(),
               wanted.policies(),
               Optional.of(ClusterSpec.Management.WATCH),
-              wanted.http());
+              wanted.http(),
+              Optional.empty());
       for (ClusterView view : journey.views()) {
         assertEquals(
             new Decision.Done(), Planner.next(watched, withoutConfigs(view)), journey.name());
