@@ -82,6 +82,7 @@ final class Agent implements AutoCloseable {
                     new RemoteUploads(coordinators, clock),
                     new RemoteSigner(coordinators)),
                 measures,
+                measures,
                 clock));
     measures.measure(hostAgent.foreignMembers()::directories);
     CoordinatorLink link =

@@ -6,11 +6,16 @@ import io.quorate.agent.host.Layout;
 import io.quorate.agent.observe.HostObserver;
 import io.quorate.agent.observe.WatchedDirectory;
 import io.quorate.agent.observe.WatchedDirectory.Purpose;
+import io.quorate.agent.operate.Disks;
 import io.quorate.agent.reconcile.HostMeasures;
 import io.quorate.common.model.ClusterName;
+import io.quorate.common.model.HostReport;
 import io.quorate.common.model.HostReport.Disk;
 import io.quorate.common.model.HostReport.Load;
 import io.quorate.common.model.MemberConfig;
+import io.quorate.common.model.OperationOutcome;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -29,7 +34,7 @@ import org.slf4j.LoggerFactory;
  * latest measurement. The disks are left out if their measurement is older than {@link #TOO_OLD}.
  * The load is always reported.
  */
-public final class BackgroundMeasures implements HostMeasures, AutoCloseable {
+public final class BackgroundMeasures implements HostMeasures, Disks, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(BackgroundMeasures.class);
   static final Duration PERIOD = Duration.ofSeconds(5);
   static final long TOO_OLD = Duration.ofSeconds(30).toNanos();
@@ -85,6 +90,17 @@ public final class BackgroundMeasures implements HostMeasures, AutoCloseable {
   @Override
   public Load load() {
     return seen.load;
+  }
+
+  @Override
+  public List<OperationOutcome.DiskReading> readings() {
+    return observer.readings();
+  }
+
+  @Override
+  public HostReport.Fsync measure(Path directory, int appends, Duration longest)
+      throws IOException {
+    return observer.measure(directory, appends, longest);
   }
 
   /** Also measures the disks of members that Quorate does not manage. */

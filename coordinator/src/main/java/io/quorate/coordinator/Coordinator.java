@@ -53,6 +53,8 @@ import io.quorate.coordinator.service.change.ClusterChanges;
 import io.quorate.coordinator.service.check.Preflight;
 import io.quorate.coordinator.service.context.HostOperations;
 import io.quorate.coordinator.service.context.ServiceContext;
+import io.quorate.coordinator.service.inspect.DiagnosisService;
+import io.quorate.coordinator.service.inspect.DiskService;
 import io.quorate.coordinator.service.maintain.DataComparison;
 import io.quorate.coordinator.service.maintain.MaintenanceScheduler;
 import io.quorate.coordinator.service.maintain.MaintenanceService;
@@ -373,7 +375,7 @@ final class Coordinator implements AutoCloseable {
     Takeover takeover = new Takeover(context, watched, operations, DirectConnection.real(PATIENCE));
     MaintenanceService maintenance =
         new MaintenanceService(context, changes, new DataComparison(inspector));
-    return new Services(
+    ClusterService clusters =
         new ClusterService(
             context,
             changes,
@@ -381,7 +383,10 @@ final class Coordinator implements AutoCloseable {
             certificates,
             watched,
             takeover,
-            new ClusterHandover(context, changes, authorities)),
+            new ClusterHandover(context, changes, authorities));
+    DiskService disks = new DiskService(context, operations, inspector);
+    return new Services(
+        clusters,
         new RolloutService(context),
         members,
         new HostService(context, tokens, identities, members),
@@ -391,6 +396,8 @@ final class Coordinator implements AutoCloseable {
         new ReleaseService(context, releases),
         new SnapshotService(context, operations, changes, storage),
         maintenance,
+        disks,
+        new DiagnosisService(context, operations, clusters::status, disks, maintenance),
         new ActivityService(context, operations),
         operators,
         coordinator,

@@ -118,6 +118,9 @@ class AccessTest {
       POST /v1/clusters/{cluster}/isolate                            operator
       GET /v1/clusters/{cluster}/alarms                              viewer
       POST /v1/clusters/{cluster}/alarms/clear                       operator
+      GET /v1/clusters/{cluster}/diagnosis                           operator
+      GET /v1/disks                                                  viewer
+      POST /v1/hosts/{host}/disk-probe                               operator
       POST /v1/clusters/{cluster}/forget                             admin
       POST /v1/clusters/{cluster}/certificates/extend                admin
       POST /v1/clusters/{cluster}/handover                           admin

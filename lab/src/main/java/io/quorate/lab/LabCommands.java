@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /** Runs programs of the checkout, each with a time limit. */
 public final class LabCommands {
@@ -77,5 +78,15 @@ public final class LabCommands {
               }
             });
     return text;
+  }
+
+  /**
+   * Returns the command that runs a program of {@code lab/tools}. Fetches the programs if
+   * necessary.
+   */
+  public static List<String> tool(String... command) {
+    String script = checkout().resolve("lab/tools").toString();
+    run(List.of(script), Map.of(), Duration.ofMinutes(10)).orThrow();
+    return Stream.concat(Stream.of(script), Stream.of(command)).toList();
   }
 }

@@ -98,7 +98,7 @@ final class OperationRunner {
     List<Consumer<OperationOutcome>> waiting;
     synchronized (this) {
       try {
-        if (!operation.onlyReads()) {
+        if (!operation.isQuestion()) {
           journal.storeOutcome(operation, outcome);
         }
       } catch (QuorateException e) {

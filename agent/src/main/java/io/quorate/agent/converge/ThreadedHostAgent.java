@@ -9,6 +9,7 @@ import io.quorate.agent.etcd.MemberCertificates;
 import io.quorate.agent.etcd.MemberSigner;
 import io.quorate.agent.host.Host;
 import io.quorate.agent.host.Layout;
+import io.quorate.agent.operate.Disks;
 import io.quorate.agent.operate.Operations;
 import io.quorate.agent.operate.Uploads;
 import io.quorate.agent.reconcile.HostAgent;
@@ -85,6 +86,7 @@ public final class ThreadedHostAgent implements HostAgent {
       ServiceManager services,
       CoordinatorServices coordinator,
       HostMeasures measures,
+      Disks disks,
       InstantSource clock) {}
 
   /**
@@ -128,6 +130,7 @@ public final class ThreadedHostAgent implements HostAgent {
                 services,
                 given.coordinator.uploads,
                 converger.changes()),
+            given.disks,
             journal::hostConfig,
             given.clock);
     this.foreignMembers = tasks.foreignMembers();

@@ -170,7 +170,8 @@ public final class ForeignMembers {
   /**
    * Returns the last lines of the log of the member's systemd unit, also if etcd has ended since.
    */
-  public List<String> lastLines(ForeignMember member, int lines) throws IOException {
+  public List<String> lastLines(ForeignMember member, int lines, boolean withTimes)
+      throws IOException {
     Optional<FoundEtcd> unused = find(member);
     LastSeen last = lastSeen.get(member);
     String group = last == null ? "" : last.etcd.launch().group();
@@ -191,7 +192,7 @@ public final class ForeignMembers {
                 "journalctl",
                 "--quiet",
                 "--no-pager",
-                "--output=cat",
+                withTimes ? "--output=short-unix" : "--output=cat",
                 "--lines=" + lines,
                 "_SYSTEMD_UNIT=" + unit.group(1)))
         .output()

@@ -240,15 +240,21 @@ public final class EtcdYaml {
     return String.join(",", urls);
   }
 
+  private String listen(String url, int port) {
+    String address = member.endpoints().address();
+    return listenAddress(address).equals(address)
+        ? url
+        : URI.create(url).getScheme() + "://" + listenAddress(address) + ":" + port;
+  }
+
   /**
    * etcd can listen only on IP addresses and on {@code localhost}. If the member's address is
    * another name, etcd listens on all addresses of the host.
    */
-  private String listen(String url, int port) {
-    String address = member.endpoints().address();
+  public static String listenAddress(String address) {
     boolean canListen =
         address.contains(":") || address.matches("[0-9.]+") || address.equals("localhost");
-    return canListen ? url : URI.create(url).getScheme() + "://0.0.0.0:" + port;
+    return canListen ? address : "0.0.0.0";
   }
 
   private static boolean loopback(String address) {

@@ -1,5 +1,7 @@
 package io.quorate.agent.host;
 
+import io.quorate.common.model.OperationOutcome;
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -80,6 +82,12 @@ public interface HostProcesses {
 
   /** True if a server could listen at this address and port. */
   boolean canListen(String address, int port);
+
+  /** Listens until the result is closed. Nothing is read from the connections. */
+  Closeable listen(String address, int port) throws IOException;
+
+  /** Connects to a port, and closes the connection again. Resolving the name can take longer. */
+  OperationOutcome.Reach connect(String address, int port, Duration timeout);
 
   /** Returns an id that changes with every boot. */
   String bootId() throws IOException;

@@ -1,10 +1,17 @@
 package io.quorate.agent.host;
 
+import io.quorate.agent.host.HostProcesses.CommandResult;
+import io.quorate.agent.host.HostProcesses.Launch;
+import io.quorate.agent.host.HostProcesses.ProcessFacts;
+import io.quorate.agent.host.HostProcesses.Signal;
+import io.quorate.common.model.OperationOutcome;
+import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
@@ -185,7 +192,22 @@ public final class LinuxHost implements Host {
 
   @Override
   public boolean canListen(String address, int port) {
-    return processes.canListen(address, port);
+    try {
+      listen(address, port).close();
+      return true;
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
+  @Override
+  public Closeable listen(String address, int port) throws IOException {
+    return LinuxSockets.listen(address, port);
+  }
+
+  @Override
+  public OperationOutcome.Reach connect(String address, int port, Duration timeout) {
+    return LinuxSockets.connect(address, port, timeout);
   }
 
   @Override

@@ -4,9 +4,6 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.net.UnixDomainSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -329,17 +326,6 @@ final class LinuxProcesses {
                 case KILL -> handle.destroyForcibly();
               }
             });
-  }
-
-  boolean canListen(String address, int port) {
-    try (ServerSocket socket = new ServerSocket()) {
-      // Like etcd, this accepts a port on which only closed connections are left (TIME_WAIT).
-      socket.setReuseAddress(true);
-      socket.bind(new InetSocketAddress(InetAddress.getByName(address), port));
-      return true;
-    } catch (IOException e) {
-      return false;
-    }
   }
 
   /**

@@ -51,6 +51,20 @@ final class BlockDevices {
     return disks;
   }
 
+  /** Returns {@code rotating} if one of the disks is, {@code ssd} if none is, or an empty text. */
+  String kind(Set<DeviceNumber> disks) {
+    try {
+      for (DeviceNumber disk : disks) {
+        if (Files.readString(byNumber.resolve(disk + "/queue/rotational")).startsWith("1")) {
+          return "rotating";
+        }
+      }
+      return disks.isEmpty() ? "" : "ssd";
+    } catch (IOException e) {
+      return "";
+    }
+  }
+
   private Optional<Path> directory(DeviceNumber number) throws IOException {
     try {
       return Optional.of(byNumber.resolve(number.toString()).toRealPath());

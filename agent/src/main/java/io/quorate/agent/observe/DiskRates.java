@@ -4,6 +4,7 @@ import io.quorate.agent.observe.HostCounters.DeviceNumber;
 import io.quorate.common.model.HostReport.Rates;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -54,6 +55,17 @@ final class DiskRates {
         grown(from.readBytes(), to.readBytes()) / seconds,
         grown(from.writtenBytes(), to.writtenBytes()) / seconds,
         busiest(device.disks(), earlier, later));
+  }
+
+  /** The mean time of the device's writes; empty if there were none. */
+  Optional<Duration> writeLatency(Location.Device device) {
+    HostCounters.Disk from = before == null ? null : before.disks.get(device.number());
+    HostCounters.Disk to = latest == null ? null : latest.disks.get(device.number());
+    return from == null || to == null || to.writes() <= from.writes()
+        ? Optional.empty()
+        : Optional.of(
+            Duration.ofMillis(grown(from.writeMillis(), to.writeMillis()))
+                .dividedBy(to.writes() - from.writes()));
   }
 
   private static double busiest(Set<DeviceNumber> disks, Sample earlier, Sample later) {

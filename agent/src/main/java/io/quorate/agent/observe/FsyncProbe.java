@@ -1,10 +1,12 @@
 package io.quorate.agent.observe;
 
 import io.quorate.common.model.HostReport.Fsync;
+import io.quorate.common.model.OperationOutcome;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -21,12 +23,12 @@ final class FsyncProbe implements AutoCloseable {
   static final Duration PERIOD = Duration.ofSeconds(2);
   static final Duration AFTER_FAILURE = Duration.ofSeconds(30);
   private static final Logger LOG = LoggerFactory.getLogger(FsyncProbe.class);
-  private static final int A_MINUTE_OF_APPENDS = 32;
+  private static final int AN_HOUR_OF_APPENDS = 1_801;
 
   private final Path path;
   private final ProbeFile file;
   private final LongSupplier nanoTime;
-  private final LatencyWindow window = new LatencyWindow(A_MINUTE_OF_APPENDS);
+  private final LatencyWindow window = new LatencyWindow(AN_HOUR_OF_APPENDS);
   private final CountDownLatch closed = new CountDownLatch(1);
   private final Thread thread;
   private boolean failing;
@@ -46,18 +48,27 @@ final class FsyncProbe implements AutoCloseable {
     return window.summary(nanoTime.getAsLong()).withAll(window.all());
   }
 
-  /** Appends the given number of records immediately, and returns how long the appends took. */
-  static Fsync burst(Path path, int appends, LongSupplier nanoTime) throws IOException {
+  List<Fsync> recentSyncs() {
+    return OperationOutcome.DiskReading.SPANS.stream()
+        .map(span -> window.summary(nanoTime.getAsLong(), span))
+        .toList();
+  }
+
+  /** Appends records without a pause, until there are so many or the time is over. */
+  static Fsync burst(Path path, int appends, Duration longest, LongSupplier nanoTime)
+      throws IOException {
+    long begin = nanoTime.getAsLong();
     LatencyWindow window = new LatencyWindow(appends);
     try (ProbeFile file = new ProbeFile(path)) {
-      for (int i = 0; i < appends; i++) {
+      for (int i = 0; i < appends && nanoTime.getAsLong() - begin < longest.toNanos(); i++) {
         file.prepare();
         window.started(nanoTime.getAsLong());
         file.append();
         window.ended(nanoTime.getAsLong());
       }
     }
-    return window.summary(nanoTime.getAsLong());
+    long end = nanoTime.getAsLong();
+    return window.summary(end, Duration.ofNanos(end - begin));
   }
 
   /** Appends one record. Returns how long to wait before the next one. */

@@ -8,7 +8,7 @@ interface HostCounters {
 
   Cpu cpu();
 
-  record Disk(long readBytes, long writtenBytes, long busyMillis) {}
+  record Disk(long readBytes, long writtenBytes, long busyMillis, long writes, long writeMillis) {}
 
   record Cpu(long busyTicks, long allTicks) {}
 

@@ -8,6 +8,7 @@ import io.quorate.common.model.HostReport.Fsync;
 import io.quorate.common.model.HostReport.Load;
 import io.quorate.common.model.HostReport.Rates;
 import io.quorate.common.model.HostReport.Space;
+import io.quorate.common.model.OperationOutcome.DiskReading;
 import java.io.IOException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
@@ -18,7 +19,9 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -40,6 +43,8 @@ public final class HostObserver implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(HostObserver.class);
   private static final long PLACES_KEPT = Duration.ofMinutes(1).toNanos();
 
+  private static final int MEASUREMENTS_AT_ONCE = 4;
+
   /** How long {@link #close} waits for a disk that hangs. */
   public static final Duration LONGEST_CLOSE = Duration.ofSeconds(5);
 
@@ -51,6 +56,7 @@ public final class HostObserver implements AutoCloseable {
   private final Path proc;
   private final BlockDevices devices;
   private final Supplier<HostCounters> counters;
+  private final Set<Integer> measuring = ConcurrentHashMap.newKeySet();
   private final DiskRates rates = new DiskRates();
   private final Map<WatchedDirectory, Place> places = new HashMap<>();
   private final Map<Path, FsyncProbe> probes = new HashMap<>();
@@ -123,6 +129,19 @@ public final class HostObserver implements AutoCloseable {
   }
 
   public synchronized List<Disk> disks() {
+    return observe(this::disk);
+  }
+
+  /** The same with details, which take too long to calculate for each report. */
+  public synchronized List<DiskReading> readings() {
+    return observe(this::reading);
+  }
+
+  private interface Description<T> {
+    T of(WatchedDirectory directory, Place place) throws IOException;
+  }
+
+  private <T> List<T> observe(Description<T> description) {
     if (watched.isEmpty()) {
       return List.of();
     }
@@ -131,10 +150,10 @@ public final class HostObserver implements AutoCloseable {
     if (rates.due(now)) {
       rates.sample(now, counts);
     }
-    List<Disk> disks = new ArrayList<>();
+    List<T> disks = new ArrayList<>();
     for (WatchedDirectory directory : watched) {
       try {
-        disks.add(disk(directory, place(directory, now, counts)));
+        disks.add(description.of(directory, place(directory, now, counts)));
       } catch (IOException e) {
         LOG.warn("cannot observe {}: {}", directory.path(), e.toString());
       }
@@ -165,10 +184,21 @@ public final class HostObserver implements AutoCloseable {
    * in its nearest parent that exists. This is for a directory in which etcd is to be installed.
    * The file for the measurement is removed afterwards.
    */
-  public Fsync measure(Path directory, int appends) throws IOException {
+  public Fsync measure(Path directory, int appends, Duration longest) throws IOException {
     Path existing = Location.nearestExisting(directory.toAbsolutePath().normalize());
-    return FsyncProbe.burst(
-        existing.resolve(".quorate-probe-" + ProcessHandle.current().pid()), appends, nanoTime);
+    // The same few names are used each time, so a file that a kill has left does not stay.
+    for (int number = 1; number <= MEASUREMENTS_AT_ONCE; number++) {
+      if (measuring.add(number)) {
+        try {
+          return FsyncProbe.burst(
+              existing.resolve(".quorate-probe-" + number), appends, longest, nanoTime);
+        } finally {
+          measuring.remove(number);
+        }
+      }
+    }
+    throw new IOException(
+        "%d other measurements have not ended yet".formatted(MEASUREMENTS_AT_ONCE));
   }
 
   /**
@@ -203,20 +233,31 @@ public final class HostObserver implements AutoCloseable {
         directory.path().toString(),
         space,
         location.device().map(rates::of).orElse(new Rates(0, 0, 0)),
-        latencies(directory, store));
+        probe(directory, store).map(FsyncProbe::latencies).orElseGet(Fsync::none));
+  }
+
+  private DiskReading reading(WatchedDirectory directory, Place place) throws IOException {
+    Optional<Location.Device> device = place.location.device();
+    Optional<FsyncProbe> probe = probe(directory, Files.getFileStore(place.location.existing()));
+    return new DiskReading(
+        disk(directory, place),
+        device.map(it -> devices.kind(it.disks())).orElse(""),
+        device.flatMap(rates::writeLatency),
+        probe.map(FsyncProbe::recentSyncs).orElse(List.of()));
   }
 
   /**
-   * Returns the measured syncs of a WAL directory. Returns none for other directories, and until
-   * the probe can write to the file system of the WAL.
+   * Returns the probe of a WAL directory. Returns none for other directories, and until the probe
+   * can write to the file system of the WAL.
    */
-  private Fsync latencies(WatchedDirectory directory, FileStore store) throws IOException {
+  private Optional<FsyncProbe> probe(WatchedDirectory directory, FileStore store)
+      throws IOException {
     if (directory.purpose() != Purpose.WAL) {
-      return Fsync.none();
+      return Optional.empty();
     }
     Path path = probePath(directory);
     FsyncProbe probe = probes.get(path);
-    return probe != null && isOn(store, path.getParent()) ? probe.latencies() : Fsync.none();
+    return probe != null && isOn(store, path.getParent()) ? Optional.of(probe) : Optional.empty();
   }
 
   private Place place(

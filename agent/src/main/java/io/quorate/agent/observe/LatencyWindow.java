@@ -28,7 +28,8 @@ final class LatencyWindow {
   private long sumMicros;
 
   /**
-   * @param capacity at least the highest possible number of appends in a minute
+   * @param capacity at least the highest possible number of appends in the longest time that is
+   *     asked for
    */
   LatencyWindow(int capacity) {
     endedAt = new long[capacity];
@@ -50,12 +51,12 @@ final class LatencyWindow {
   }
 
   private void count(long micros) {
-    int bucket = 0;
-    while (bucket < counts.length - 1 && micros > Histogram.BOUNDS_MICROS.get(bucket)) {
-      bucket++;
-    }
-    counts[bucket]++;
+    counts[bucket(micros)]++;
     sumMicros += micros;
+  }
+
+  private static int bucket(long micros) {
+    return (int) Histogram.BOUNDS_MICROS.stream().filter(bound -> micros > bound).count();
   }
 
   synchronized Histogram all() {
@@ -69,18 +70,33 @@ final class LatencyWindow {
     underWay = false;
   }
 
-  synchronized Fsync summary(long now) {
+  Fsync summary(long now) {
+    return summarize(recent(now, SPAN));
+  }
+
+  /** The same for another time. Its histogram counts only the appends of this time. */
+  Fsync summary(long now, Duration span) {
+    long[] recent = recent(now, span.toNanos());
+    long[] recentCounts = new long[counts.length];
+    Arrays.stream(recent)
+        .forEach(each -> recentCounts[bucket(TimeUnit.NANOSECONDS.toMicros(each))]++);
+    long sum = TimeUnit.NANOSECONDS.toMicros(Arrays.stream(recent).sum());
+    return summarize(recent)
+        .withAll(new Histogram(Arrays.stream(recentCounts).boxed().toList(), sum));
+  }
+
+  private synchronized long[] recent(long now, long span) {
     long[] recent = new long[filled + 1];
     int count = 0;
     for (int i = 0; i < filled; i++) {
-      if (now - endedAt[i] <= SPAN) {
+      if (now - endedAt[i] <= span) {
         recent[count++] = nanos[i];
       }
     }
     if (underWay && now - startedAt >= HANGING) {
       recent[count++] = now - startedAt;
     }
-    return summarize(Arrays.copyOf(recent, count));
+    return Arrays.copyOf(recent, count);
   }
 
   private static Fsync summarize(long[] nanos) {

@@ -1,5 +1,7 @@
 package io.quorate.agent.observe;
 
+import io.quorate.agent.observe.HostCounters.DeviceNumber;
+import io.quorate.common.model.HostReport.Disk;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
@@ -26,7 +28,9 @@ final class OshiCounters implements HostCounters {
           new Disk(
               value(line, IoStat.READS_SECTOR) * SECTOR_BYTES,
               value(line, IoStat.WRITES_SECTOR) * SECTOR_BYTES,
-              value(line, IoStat.IO_MS)));
+              value(line, IoStat.IO_MS),
+              value(line, IoStat.WRITES),
+              value(line, IoStat.WRITES_MS)));
     }
     return disks;
   }

@@ -184,10 +184,7 @@ final class HostChecker {
         fail(name, Code.Q2011, data + " is not empty");
       } else {
         fail(
-            name,
-            Code.Q2012,
-            data
-                + " or its log directory contains data of another member, or data that Quorate did not create");
+            name, Code.Q2012, "%s or its log directory contains %s".formatted(data, origin(found)));
       }
       if (host.stat(data).exists() && !host.stat(data).isDirectory()) {
         fail(name, Code.Q2020, data + " is not a directory");
@@ -195,6 +192,16 @@ final class HostChecker {
     } catch (QuorateException e) {
       fail(name, e.problem().code(), e.problem().sentence());
     }
+  }
+
+  private static String origin(ObservedData found) {
+    return found
+        .stamp()
+        .map(
+            stamp ->
+                "the data of the member %s of the cluster %s (lineage %s)"
+                    .formatted(stamp.member(), stamp.cluster(), stamp.lineage()))
+        .orElse("data that Quorate did not create");
   }
 
   private void space(String use, String directory) throws IOException {

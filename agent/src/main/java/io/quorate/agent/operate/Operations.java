@@ -19,11 +19,13 @@ import io.quorate.common.model.Operation;
 import io.quorate.common.model.OperationOutcome;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 
@@ -36,12 +38,19 @@ public final class Operations {
   /** The newest part of a log. More would not fit into a message. */
   private static final int LONGEST_LOG = 300_000;
 
+  private static final int READERS = 4;
+  private static final int MOST_APPENDS = 100_000;
+  private static final Duration LONGEST_PROBE = Duration.ofMinutes(1);
+
   private final Tools tools;
+  private final Disks disks;
+  private final PortTester ports;
   private final Supplier<Optional<HostConfig>> document;
   private final InstantSource clock;
   private final AgentUpgrader upgrader;
   private final ForeignMembers foreignMembers;
   private final ReentrantLock heavy = new ReentrantLock();
+  private final Semaphore readers = new Semaphore(READERS);
 
   /** The parts of the agent that operations use. */
   public record Tools(
@@ -53,8 +62,11 @@ public final class Operations {
       Uploads uploads,
       MemberChanges changes) {}
 
-  public Operations(Tools tools, Supplier<Optional<HostConfig>> document, InstantSource clock) {
+  public Operations(
+      Tools tools, Disks disks, Supplier<Optional<HostConfig>> document, InstantSource clock) {
     this.tools = tools;
+    this.disks = disks;
+    this.ports = new PortTester(tools.host);
     this.document = document;
     this.clock = clock;
     this.upgrader = new AgentUpgrader(tools, InstalledAgent.version());
@@ -91,9 +103,25 @@ public final class Operations {
                     () ->
                         new DataSalvager(tools)
                             .perform(operation.id(), salvage, scratch(operation)));
-            case Operation.CheckHost check ->
-                new HostChecker(tools, document.get()).perform(check.members());
-            case Operation.ReadLog read -> readLog(read);
+            case Operation.CheckHost check -> {
+              check.members().forEach(member -> ports.close(member.id().cluster()));
+              yield new HostChecker(tools, document.get()).perform(check.members());
+            }
+            case Operation.InspectHost inspect ->
+                new SystemChecker(tools.host, disks, tools.services.kind().equals("systemd"))
+                    .perform(inspect, inspect.directory().map(this::rooted));
+            case Operation.ReadDisks read ->
+                limited(() -> new OperationOutcome.DiskReadings(disks.readings()));
+            case Operation.ProbeDisk probe ->
+                new OperationOutcome.ProbedDisk(
+                    disks.measure(
+                        rooted(probe.directory()),
+                        Math.clamp(probe.appends(), 1, MOST_APPENDS),
+                        LONGEST_PROBE));
+            case Operation.OpenPorts open ->
+                ports.open(open, document.get().map(HostConfig::members).orElse(List.of()));
+            case Operation.TryPorts attempt -> ports.tryAll(attempt.ports());
+            case Operation.ReadLog read -> limited(() -> readLog(read));
             case Operation.UpgradeAgent upgrade ->
                 alone(
                     () -> {
@@ -124,11 +152,11 @@ public final class Operations {
           case Operation.ExportData export -> Code.Q3602;
           case Operation.DrillSnapshot drill -> Code.Q3505;
           case Operation.SalvageData salvage -> Code.Q3510;
-          case Operation.CheckHost check -> Code.Q2020;
-          case Operation.ReadLog read -> Code.Q2020;
+
           case Operation.UpgradeAgent upgrade -> Code.Q2032;
-          case Operation.FindEtcd find -> Code.Q2020;
+
           case Operation.ReplaceCertificates replace -> Code.Q2017;
+          default -> Code.Q2020;
         };
     return Problem.of(code, "the operation failed on the host: " + e.getMessage()).asException();
   }
@@ -156,10 +184,33 @@ public final class Operations {
     }
   }
 
+  /** For what every viewer may ask for, as often as they like. */
+  private OperationOutcome.Result limited(Body body) throws IOException {
+    if (!readers.tryAcquire()) {
+      throw Problem.of(
+              Code.Q1316,
+              "the agent is answering %d other such questions".formatted(READERS),
+              "try again")
+          .asException();
+    }
+    try {
+      return body.run();
+    } finally {
+      readers.release();
+    }
+  }
+
   private Path scratch(Operation operation) {
     // The id is a text from the coordinator. It may contain characters that do not belong in a
     // path.
     return tools.layout.scratch().resolve(Sha256.of(operation.id()).substring(0, 24));
+  }
+
+  private Path rooted(String directory) {
+    if (!directory.startsWith("/") || directory.indexOf(0) >= 0) {
+      throw Problem.of(Code.Q1306, "a directory must have an absolute path").asException();
+    }
+    return tools.layout.rooted(Path.of(directory).normalize());
   }
 
   private MemberConfig member(MemberConfig.Id id) {
@@ -190,10 +241,17 @@ public final class Operations {
     int most = Math.clamp(read.lines(), 1, 10_000);
     List<String> lines =
         read.foreign().isPresent()
-            ? foreignMembers.lastLines(read.foreign().get(), most)
-            : tools.services.lastLines(read.cluster(), most);
+            ? foreignMembers.lastLines(read.foreign().get(), most, read.since().isPresent())
+            : read.since().isPresent()
+                ? tools.services.linesSince(read.cluster(), read.since().get(), most)
+                : tools.services.lastLines(read.cluster(), most);
     String text = String.join("\n", lines);
     return new OperationOutcome.LogText(
-        text.length() > LONGEST_LOG ? text.substring(text.length() - LONGEST_LOG) : text);
+        text.length() > LONGEST_LOG
+            ? text.substring(
+                Math.max(
+                    text.length() - LONGEST_LOG,
+                    text.indexOf('\n', text.length() - LONGEST_LOG) + 1))
+            : text);
   }
 }

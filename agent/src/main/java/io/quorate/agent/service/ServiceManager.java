@@ -6,6 +6,7 @@ import io.quorate.common.error.Problem;
 import io.quorate.common.model.ClusterName;
 import io.quorate.common.model.HostReport.UnitState;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
@@ -71,6 +72,15 @@ public interface ServiceManager {
    * last process only, if it has written any.
    */
   List<String> lastLines(ClusterName cluster, int lines) throws IOException;
+
+  /**
+   * The same for all processes since a time. A manager that knows when each line was written puts
+   * {@code SECONDS.MICROSECONDS HOST PROGRAM: } before it. Any other also returns older lines.
+   */
+  default List<String> linesSince(ClusterName cluster, Instant since, int lines)
+      throws IOException {
+    return lastLines(cluster, lines);
+  }
 
   /**
    * Does the work that is due, such as starting a failed process again. Must be called often, and

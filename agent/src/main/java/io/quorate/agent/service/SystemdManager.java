@@ -5,13 +5,15 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.quorate.agent.host.Access;
 import io.quorate.agent.host.Host;
 import io.quorate.agent.host.HostProcesses.Command;
-import io.quorate.agent.host.HostProcesses.CommandResult;
 import io.quorate.agent.host.Layout;
+import io.quorate.agent.service.ServiceManager.DefinitionStatus;
+import io.quorate.agent.service.ServiceManager.ServiceState;
 import io.quorate.common.model.ClusterName;
 import io.quorate.common.model.HostReport.UnitState;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -21,7 +23,7 @@ import java.util.Optional;
  * Runs services as instances of the template {@code etcd@.service}, which is part of the package.
  * The agent itself writes only one part of a unit: a drop-in with checked values. In the commands
  * for systemd, only these arguments vary: the name of the instance, which is a checked cluster
- * name, a number of lines, and an id that systemd has reported.
+ * name, a number of lines, a time, and an id that systemd has reported.
  */
 public final class SystemdManager implements ServiceManager {
   private static final Duration PATIENCE = Duration.ofSeconds(30);
@@ -142,18 +144,26 @@ public final class SystemdManager implements ServiceManager {
     return own.isEmpty() ? log(lines, "--unit=" + unit) : own;
   }
 
+  /** Without --reverse, some versions of journalctl return the first lines since the time. */
+  @Override
+  public List<String> linesSince(ClusterName cluster, Instant since, int lines) throws IOException {
+    return journal(
+            lines,
+            "--output=short-unix",
+            "--reverse",
+            "--since=@" + Math.max(1, since.getEpochSecond()),
+            "--unit=" + unit(cluster))
+        .reversed();
+  }
+
   private List<String> log(int lines, String match) throws IOException {
-    CommandResult finished =
-        host.run(
-            Command.of(
-                PATIENCE,
-                "journalctl",
-                "--quiet",
-                "--no-pager",
-                "--output=cat",
-                "--lines=" + lines,
-                match));
-    return finished.output().lines().toList();
+    return journal(lines, "--output=cat", match);
+  }
+
+  private List<String> journal(int lines, String... more) throws IOException {
+    Command command =
+        Command.of(PATIENCE, "journalctl", "--quiet", "--no-pager", "--lines=" + lines);
+    return host.run(command.with(PATIENCE, more)).output().lines().toList();
   }
 
   @Override

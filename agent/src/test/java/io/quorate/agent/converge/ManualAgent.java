@@ -4,6 +4,7 @@ import io.quorate.agent.etcd.LocalEtcd;
 import io.quorate.agent.etcd.MemberCertificates;
 import io.quorate.agent.host.Host;
 import io.quorate.agent.host.Layout;
+import io.quorate.agent.operate.FixedDisks;
 import io.quorate.agent.operate.Operations;
 import io.quorate.agent.reconcile.HostMeasures;
 import io.quorate.agent.release.Downloads;
@@ -68,6 +69,7 @@ public record ManualAgent(HostConverger converger, Journal journal, Operations o
                 given.services,
                 given.coordinator.uploads(),
                 converger.changes()),
+            new FixedDisks(),
             journal::hostConfig,
             clock);
     return new ManualAgent(converger, journal, operations);

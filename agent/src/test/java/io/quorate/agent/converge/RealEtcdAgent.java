@@ -12,6 +12,7 @@ import io.quorate.agent.host.HostProcesses.Signal;
 import io.quorate.agent.host.Layout;
 import io.quorate.agent.host.LinuxHost;
 import io.quorate.agent.host.OtherUser;
+import io.quorate.agent.operate.FixedDisks;
 import io.quorate.agent.operate.Uploads;
 import io.quorate.agent.reconcile.HostMeasures;
 import io.quorate.agent.service.ServiceManager;
@@ -107,6 +108,7 @@ final class RealEtcdAgent implements AutoCloseable {
                 around.apply(new SupervisedManager(host, layout, clock)),
                 new ThreadedHostAgent.CoordinatorServices(releases, uploads(), signer),
                 measures(),
+                new FixedDisks(),
                 clock));
     begun.onReportChange(changes::release);
     return begun;

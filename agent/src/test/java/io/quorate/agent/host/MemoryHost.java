@@ -1,8 +1,15 @@
 package io.quorate.agent.host;
 
+import io.quorate.agent.host.HostProcesses.CommandResult;
+import io.quorate.agent.host.HostProcesses.Launch;
+import io.quorate.agent.host.HostProcesses.ProcessFacts;
+import io.quorate.agent.host.HostProcesses.Signal;
+import io.quorate.common.model.OperationOutcome;
 import java.io.ByteArrayInputStream;
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -203,6 +210,20 @@ public final class MemoryHost extends MemoryFiles implements Host {
   @Override
   public boolean canListen(String address, int port) {
     return !takenPorts.contains(port);
+  }
+
+  @Override
+  public Closeable listen(String address, int port) throws IOException {
+    if (!canListen(address, port)) {
+      throw new IOException("address already in use");
+    }
+    return () -> {};
+  }
+
+  /** This host has no network that could fail. */
+  @Override
+  public OperationOutcome.Reach connect(String address, int port, Duration timeout) {
+    return OperationOutcome.Reach.CONNECTED;
   }
 
   @Override

@@ -65,8 +65,8 @@ class DiskRatesTest {
   private static Map<DeviceNumber, HostCounters.Disk> counts(
       long read, long written, long busyDisk, long busyOther) {
     return Map.of(
-        VOLUME, new HostCounters.Disk(read, written, 0),
-        DISK, new HostCounters.Disk(9, 9, busyDisk),
-        OTHER, new HostCounters.Disk(9, 9, busyOther));
+        VOLUME, new HostCounters.Disk(read, written, 0, 0, 0),
+        DISK, new HostCounters.Disk(9, 9, busyDisk, 0, 0),
+        OTHER, new HostCounters.Disk(9, 9, busyOther, 0, 0));
   }
 }

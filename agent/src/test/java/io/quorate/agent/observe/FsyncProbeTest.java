@@ -36,7 +36,9 @@ class FsyncProbeTest {
         assertEquals(FsyncProbe.PERIOD, probe.append());
         assertTrue(Files.size(path) <= ProbeFile.LARGEST_BYTES);
       }
-      assertEquals(32, probe.latencies().samples());
+      assertEquals(
+          2 * ProbeFile.LARGEST_BYTES / ProbeFile.RECORD_BYTES,
+          probe.recentSyncs().getLast().samples());
     }
   }
 
@@ -68,7 +70,8 @@ class FsyncProbeTest {
 
   @Test
   void aBurstLeavesNothingBehind() throws IOException {
-    Fsync latencies = FsyncProbe.burst(directory.resolve("probe"), 5, System::nanoTime);
+    Fsync latencies =
+        FsyncProbe.burst(directory.resolve("probe"), 5, Duration.ofMinutes(1), System::nanoTime);
     assertEquals(5, latencies.samples());
     try (var left = Files.list(directory)) {
       assertEquals(0, left.count());

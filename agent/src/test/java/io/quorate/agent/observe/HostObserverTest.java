@@ -9,15 +9,18 @@ import io.quorate.agent.observe.WatchedDirectory.Purpose;
 import io.quorate.common.model.ClusterName;
 import io.quorate.common.model.HostFacts;
 import io.quorate.common.model.HostReport;
+import io.quorate.common.model.HostReport.Disk;
 import io.quorate.common.model.HostReport.Fsync;
 import io.quorate.common.model.HostReport.Load;
 import io.quorate.common.model.HostReport.Rates;
+import io.quorate.common.model.OperationOutcome;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -63,6 +66,15 @@ class HostObserverTest {
       assertEquals("ext4", disk.space().fileSystem());
       assertEquals("/dev/sda1", disk.space().device());
       assertEquals(new Rates(2000, 10_000, 0.25), disk.rates());
+      Files.writeString(
+          Files.createDirectories(directory.resolve("sys/devices/sda/queue")).resolve("rotational"),
+          "1\n");
+      Files.deleteIfExists(directory.resolve("sys/dev/block/8:0"));
+      Files.createSymbolicLink(
+          directory.resolve("sys/dev/block/8:0"), directory.resolve("sys/devices/sda"));
+      OperationOutcome.DiskReading reading = observer.readings().getFirst();
+      assertEquals("rotating", reading.kind());
+      assertEquals(Optional.of(Duration.ofMillis(5)), reading.writeLatency());
       assertEquals(Fsync.none(), disk.fsync());
     }
   }
@@ -190,7 +202,8 @@ class HostObserverTest {
       assertEquals("supervised", facts.serviceManager());
       assertTrue(facts.memoryBytes() > load.memoryAvailableBytes());
       assertFalse(facts.addresses().contains("127.0.0.1"));
-      assertEquals(3, observer.measure(directory.resolve("not/yet"), 3).samples());
+      assertEquals(
+          3, observer.measure(directory.resolve("not/yet"), 3, Duration.ofMinutes(1)).samples());
     }
   }
 
@@ -241,8 +254,8 @@ class HostObserverTest {
 
   private static Map<DeviceNumber, HostCounters.Disk> counts(long read, long written, long busy) {
     return Map.of(
-        PARTITION, new HostCounters.Disk(read, written, 1),
-        DISK, new HostCounters.Disk(read, written, busy));
+        PARTITION, new HostCounters.Disk(read, written, 1, read, written),
+        DISK, new HostCounters.Disk(read, written, busy, 0, 0));
   }
 
   private WatchedDirectory directory(String path, Purpose purpose) {

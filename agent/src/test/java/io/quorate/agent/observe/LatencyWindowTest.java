@@ -88,4 +88,19 @@ class LatencyWindowTest {
     assertEquals(List.of(1L, 1L, 2L, 0L, 0L, 0L, 0L, 0L, 0L, 0L, 0L, 1L), all.counts());
     assertEquals(2_009_000, all.sumMicros());
   }
+
+  @Test
+  void aLongerTimeHasItsOwnPercentilesAndHistogram() {
+    window.started(0);
+    window.ended(Duration.ofMillis(300).toNanos());
+    long later = Duration.ofMinutes(5).toNanos();
+    window.started(later - Duration.ofMillis(1).toNanos());
+    window.ended(later);
+
+    assertEquals(1_000, window.summary(later, Duration.ofMinutes(1)).maxMicros());
+    assertEquals(300_000, window.summary(later, Duration.ofMinutes(10)).p99Micros());
+    assertEquals(
+        List.of(1L, 0L, 0L, 0L, 0L, 0L, 0L, 0L, 0L, 1L, 0L, 0L),
+        window.summary(later, Duration.ofMinutes(10)).all().counts());
+  }
 }

@@ -107,6 +107,9 @@ public enum Code {
   Q2031("a package of the agent is not trusted"),
   Q2032("the agent was not upgraded"),
   Q2033("clients are rejected"),
+  Q2034("a host cannot reach a port of a member"),
+  Q2035("a name cannot be resolved"),
+  Q2036("a host is not well prepared for etcd"),
   // 21xx warnings about a running cluster
   Q2101("member unreachable"),
   Q2102("agent not connected"),
@@ -120,6 +123,7 @@ public enum Code {
   Q2110("no leader"),
   Q2111("the data of the members differs"),
   Q2112("the data of the members cannot be compared"),
+  Q2113("the leader changes often"),
   // 30xx reasons why a rollout waits
   Q3001("the last observation is too old to act on"),
   Q3002("a host is converging"),

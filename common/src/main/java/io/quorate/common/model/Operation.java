@@ -15,25 +15,21 @@ import java.util.TreeMap;
 public record Operation(String id, long epoch, Instant expires, Task task) {
   /** True if the host uploads a file under the operation's id. */
   public boolean uploadsFile() {
-    return switch (task) {
-      case SaveSnapshot save -> true;
-      case SalvageData salvage -> true;
-      case ExportData export -> true;
-      case DrillSnapshot drill -> false;
-      case CheckHost check -> false;
-      case ReadLog read -> false;
-      case UpgradeAgent upgrade -> false;
-      case FindEtcd find -> false;
-      case ReplaceCertificates replace -> false;
-    };
+    return task instanceof SaveSnapshot
+        || task instanceof SalvageData
+        || task instanceof ExportData;
   }
 
-  /**
-   * True if the task only reads. Then it can run again, and nobody needs to store its result, which
-   * can be large.
-   */
-  public boolean onlyReads() {
-    return task instanceof CheckHost || task instanceof ReadLog || task instanceof FindEtcd;
+  /** True if nobody needs to store the task or its result, which can be large. */
+  public boolean isQuestion() {
+    return task instanceof CheckHost
+        || task instanceof ReadLog
+        || task instanceof FindEtcd
+        || task instanceof InspectHost
+        || task instanceof ReadDisks
+        || task instanceof ProbeDisk
+        || task instanceof OpenPorts
+        || task instanceof TryPorts;
   }
 
   public sealed interface Task {}
@@ -74,11 +70,14 @@ public record Operation(String id, long epoch, Instant expires, Task task) {
    * Returns the last lines of a member's log.
    *
    * @param foreign the member, if Quorate does not manage it
+   * @param since asks for the lines of all processes since then. Under systemd, each of them then
+   *     begins with its time. Without it, the lines are those of the last process
    */
-  public record ReadLog(ClusterName cluster, int lines, Optional<ForeignMember> foreign)
+  public record ReadLog(
+      ClusterName cluster, int lines, Optional<ForeignMember> foreign, Optional<Instant> since)
       implements Task {
     public ReadLog(ClusterName cluster, int lines) {
-      this(cluster, lines, Optional.empty());
+      this(cluster, lines, Optional.empty(), Optional.empty());
     }
   }
 
@@ -123,6 +122,42 @@ public record Operation(String id, long epoch, Instant expires, Task task) {
     public ReplaceCertificates {
       certificates = Collections.unmodifiableSortedMap(new TreeMap<>(certificates));
       authorities = Collections.unmodifiableSortedMap(new TreeMap<>(authorities));
+    }
+  }
+
+  /**
+   * Checks what etcd needs from the operating system.
+   *
+   * @param directory where a few syncs are timed; empty for nowhere
+   * @param openFiles the limit that etcd is to get
+   */
+  public record InspectHost(Optional<String> directory, long openFiles) implements Task {}
+
+  /** Returns more about the disks than a report contains. */
+  public record ReadDisks() implements Task {}
+
+  /**
+   * Times synced appends to a temporary file in the directory, or in its nearest parent that
+   * exists.
+   */
+  public record ProbeDisk(String directory, int appends) implements Task {}
+
+  public record Port(String address, int number) {}
+
+  /**
+   * Listens at the ports of a future member for some seconds, so that other hosts can try them.
+   * Closes the ports that were opened for this cluster before.
+   */
+  public record OpenPorts(ClusterName cluster, List<Port> ports) implements Task {
+    public OpenPorts {
+      ports = List.copyOf(ports);
+    }
+  }
+
+  /** Connects to each port, and sends nothing. */
+  public record TryPorts(List<Port> ports) implements Task {
+    public TryPorts {
+      ports = List.copyOf(ports);
     }
   }
 }

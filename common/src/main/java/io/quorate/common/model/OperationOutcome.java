@@ -85,6 +85,60 @@ public record OperationOutcome(String operationId, long epoch, Result result) {
    */
   public record RestartedUnit(String unit) implements Result {}
 
+  /** The result of {@link Operation.ReadDisks}. */
+  public record DiskReadings(List<DiskReading> disks) implements Result {
+    public DiskReadings {
+      disks = List.copyOf(disks);
+    }
+  }
+
+  /**
+   * @param kind {@code ssd} or {@code rotating}, as the kernel says; empty if it is unknown
+   * @param writeLatency the mean of the device's writes in the last seconds; empty if there were
+   *     none
+   * @param recentSyncs of the last minute, ten minutes and hour, each with its own histogram; empty
+   *     if syncs are not measured in this directory
+   */
+  public record DiskReading(
+      HostReport.Disk disk,
+      String kind,
+      Optional<Duration> writeLatency,
+      List<HostReport.Fsync> recentSyncs) {
+    public static final List<Duration> SPANS =
+        List.of(Duration.ofMinutes(1), Duration.ofMinutes(10), Duration.ofHours(1));
+
+    public DiskReading {
+      recentSyncs = List.copyOf(recentSyncs);
+    }
+  }
+
+  /** The result of {@link Operation.ProbeDisk}. */
+  public record ProbedDisk(HostReport.Fsync syncs) implements Result {}
+
+  /** The result of {@link Operation.OpenPorts}: the ports that had been open until then. */
+  public record ClosedPorts(List<Operation.Port> ports) implements Result {
+    public ClosedPorts {
+      ports = List.copyOf(ports);
+    }
+  }
+
+  /** The result of {@link Operation.TryPorts}, in the order of its ports. */
+  public record TriedPorts(List<PortAttempt> attempts) implements Result {
+    public TriedPorts {
+      attempts = List.copyOf(attempts);
+    }
+  }
+
+  public record PortAttempt(Operation.Port port, Reach reach) {}
+
+  public enum Reach {
+    CONNECTED,
+    UNKNOWN_NAME,
+    /** The other host, a firewall or a router has answered with an error. */
+    REJECTED,
+    NO_ANSWER
+  }
+
   public static OperationOutcome failed(Operation operation, Problem problem) {
     return new OperationOutcome(operation.id(), operation.epoch(), Failed.of(problem));
   }

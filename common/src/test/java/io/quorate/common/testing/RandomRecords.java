@@ -114,7 +114,7 @@ public final class RandomRecords {
   }
 
   private OperationOutcome.Result result() {
-    return switch (random.nextInt(9)) {
+    return switch (random.nextInt(13)) {
       case 0 ->
           new OperationOutcome.SavedSnapshot(
               "ab".repeat(32), number(), version(), snapshotContent());
@@ -125,6 +125,21 @@ public final class RandomRecords {
       case 5 -> new OperationOutcome.UpgradedAgent(agentVersion());
       case 6 -> new OperationOutcome.FoundProcesses(list(this::foundEtcd));
       case 7 -> new OperationOutcome.RestartedUnit(text());
+      case 8 ->
+          new OperationOutcome.DiskReadings(
+              list(
+                  () ->
+                      new OperationOutcome.DiskReading(
+                          disk(), text(), optional(this::seconds), list(() -> disk().fsync()))));
+      case 9 -> new OperationOutcome.ProbedDisk(disk().fsync());
+      case 10 -> new OperationOutcome.ClosedPorts(list(() -> new Operation.Port(text(), port())));
+      case 11 ->
+          new OperationOutcome.TriedPorts(
+              list(
+                  () ->
+                      new OperationOutcome.PortAttempt(
+                          new Operation.Port(text(), port()),
+                          pick(OperationOutcome.Reach.values()))));
       default -> new OperationOutcome.Failed(pick(Code.values()), text(), text());
     };
   }
@@ -216,7 +231,7 @@ public final class RandomRecords {
   }
 
   private Operation.Task task() {
-    return switch (random.nextInt(9)) {
+    return switch (random.nextInt(14)) {
       case 0 -> new Operation.SaveSnapshot(id());
       case 1 -> new Operation.ExportData(id(), text());
       case 2 ->
@@ -228,6 +243,13 @@ public final class RandomRecords {
       case 3 -> new Operation.CheckHost(list(this::memberConfig));
       case 5 -> new Operation.UpgradeAgent(agentVersion(), list(this::agentPackage));
       case 6 -> new Operation.FindEtcd(list(this::text));
+      case 8 -> new Operation.InspectHost(optional(this::text), number());
+      case 9 -> new Operation.ReadDisks();
+      case 10 -> new Operation.ProbeDisk(text(), port());
+      case 11 ->
+          new Operation.OpenPorts(
+              ClusterName.of(name()), list(() -> new Operation.Port(text(), port())));
+      case 12 -> new Operation.TryPorts(list(() -> new Operation.Port(text(), port())));
       case 7 ->
           new Operation.ReplaceCertificates(
               text(), map(this::text), map(this::text), random.nextBoolean());
@@ -235,7 +257,8 @@ public final class RandomRecords {
           new Operation.ReadLog(
               ClusterName.of(name()),
               random.nextInt(1, 999),
-              optional(() -> new ForeignMember(ClusterName.of(name()), text(), text(), text())));
+              optional(() -> new ForeignMember(ClusterName.of(name()), text(), text(), text())),
+              optional(this::instant));
     };
   }
 

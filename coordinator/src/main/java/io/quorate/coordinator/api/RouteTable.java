@@ -8,6 +8,7 @@ import io.quorate.coordinator.api.noun.CatalogueRoutes;
 import io.quorate.coordinator.api.noun.ClusterRoutes;
 import io.quorate.coordinator.api.noun.CoordinatorRoutes;
 import io.quorate.coordinator.api.noun.HostRoutes;
+import io.quorate.coordinator.api.noun.InspectionRoutes;
 import io.quorate.coordinator.api.noun.MaintenanceRoutes;
 import io.quorate.coordinator.api.noun.MemberRoutes;
 import io.quorate.coordinator.api.noun.OperatorRoutes;
@@ -35,6 +36,7 @@ public final class RouteTable {
             MemberRoutes.of(services.members()),
             SnapshotRoutes.of(services.snapshots()),
             MaintenanceRoutes.of(services.maintenance()),
+            InspectionRoutes.of(services.disks(), services.diagnosis()),
             HostRoutes.of(services.hosts()),
             AgentUpgradeRoutes.of(services.upgrades()),
             AdoptionRoutes.of(services.adoption(), services.certificates()),

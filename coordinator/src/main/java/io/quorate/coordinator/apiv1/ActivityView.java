@@ -69,8 +69,26 @@ public final class ActivityView {
     }
   }
 
-  public record Logs(String cluster, List<MemberLog> logs) {
+  /**
+   * One line of a member's log.
+   *
+   * @param time by the clock of its host. A line without a time has that of the line before it
+   * @param level empty if the line has none
+   * @param message with the fields of the line, as {@code name=value}
+   * @param raw as etcd has written it
+   */
+  public record LogEntry(
+      Optional<Instant> time, String member, String level, String message, String raw) {}
+
+  /**
+   * @param entries the lines of all members, the oldest first
+   * @param findings why the logs of some members are missing
+   */
+  public record Logs(
+      String cluster, List<MemberLog> logs, List<LogEntry> entries, List<Finding> findings) {
     public Logs {
+      entries = List.copyOf(entries);
+      findings = List.copyOf(findings);
       logs = List.copyOf(logs);
     }
   }

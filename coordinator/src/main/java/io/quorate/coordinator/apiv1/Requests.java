@@ -276,4 +276,11 @@ public final class Requests {
       accept = List.copyOf(accept);
     }
   }
+
+  /**
+   * Tests a disk.
+   *
+   * @param appends how many blocks of 2300 bytes are written and synced; 10,000 by default
+   */
+  public record ProbeDisk(String directory, Optional<Long> appends) {}
 }

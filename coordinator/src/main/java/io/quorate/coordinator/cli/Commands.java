@@ -31,6 +31,8 @@ import io.quorate.coordinator.cli.fleet.ReleaseCommand;
 import io.quorate.coordinator.cli.help.CompletionCommand;
 import io.quorate.coordinator.cli.help.ContextCommand;
 import io.quorate.coordinator.cli.help.ExplainCommand;
+import io.quorate.coordinator.cli.inspect.DiagnoseCommand;
+import io.quorate.coordinator.cli.inspect.DiskCommand;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Function;
@@ -53,6 +55,8 @@ final class Commands {
     ALL.put("apply", ApplyCommand::new);
     ALL.put("file", FileCommand::new);
     ALL.put("status", StatusCommand::new);
+    ALL.put("diagnose", DiagnoseCommand::new);
+    ALL.put("disk", DiskCommand::new);
     ALL.put("rollout", RolloutCommand::new);
     ALL.put("member", MemberCommand::new);
     ALL.put("restart", RestartCommand::new);

@@ -14,6 +14,8 @@ public interface MemberInspector {
    */
   EtcdResult<Hash> hash(EtcdAccess access, MemberName member, long revision);
 
+  EtcdResult<EtcdMetrics> metrics(EtcdAccess access, MemberName member);
+
   /** Covers all changes after {@code compacted}, up to {@code revision}. */
   record Hash(long revision, long compacted, long value) {}
 }

@@ -154,6 +154,28 @@ public final class Diagnosis {
                                 withNames(k.remedy, placement, cluster))));
   }
 
+  /**
+   * Explains why a member does not serve, from lines of its log, also if its process has not ended.
+   * The line that shows it is the cause of the problem.
+   */
+  public static Optional<Problem> inLog(
+      List<String> lines, ClusterView.Placement placement, ClusterName cluster) {
+    return KNOWN.stream()
+        .flatMap(
+            known ->
+                lines.reversed().stream()
+                    .filter(line -> line.contains(known.sign))
+                    .map(
+                        line ->
+                            Problem.of(
+                                    Code.Q2101,
+                                    "%s does not serve: %s"
+                                        .formatted(placement.member(), known.meaning),
+                                    withNames(known.remedy, placement, cluster))
+                                .withCause(line)))
+        .findFirst();
+  }
+
   private static Optional<HostReport.Failure> failure(ClusterView.Placement placement) {
     return placement.report().map(r -> r.unit().failure());
   }

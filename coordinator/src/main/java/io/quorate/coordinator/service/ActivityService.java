@@ -4,31 +4,26 @@ import io.quorate.common.error.Code;
 import io.quorate.common.error.Problem;
 import io.quorate.common.model.ClusterName;
 import io.quorate.common.model.MemberName;
-import io.quorate.common.model.Operation;
-import io.quorate.common.model.OperationOutcome;
-import io.quorate.common.model.OperationOutcome.Failed;
-import io.quorate.common.model.OperationOutcome.LogText;
 import io.quorate.coordinator.apiv1.ActivityView;
-import io.quorate.coordinator.observe.WatchedMembers;
-import io.quorate.coordinator.plan.ClusterView.Placement;
 import io.quorate.coordinator.service.context.HostOperations;
 import io.quorate.coordinator.service.context.ServiceContext;
+import io.quorate.coordinator.service.inspect.MemberLogs;
 import io.quorate.coordinator.spec.ClusterSpec;
 import io.quorate.coordinator.store.ActivityLog.Event;
 import io.quorate.coordinator.store.Clusters.Cluster;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
 /** Shows events, and log lines that hosts send. */
 public class ActivityService {
-  private static final int MOST_LINES = 2_000;
 
   private final ServiceContext context;
-  private final HostOperations operations;
+  private final MemberLogs logs;
 
   public ActivityService(ServiceContext context, HostOperations operations) {
     this.context = context;
-    this.operations = operations;
+    this.logs = new MemberLogs(context, operations);
   }
 
   /**
@@ -57,7 +52,7 @@ public class ActivityService {
   }
 
   /** Returns the last lines of one member's log, or of every member's. */
-  public ActivityView.Logs logs(String cluster, Optional<String> member, int lines) {
+  public ActivityView.Logs logs(String cluster, Optional<String> member, int lines, Instant since) {
     Cluster found = context.cluster(cluster);
     List<ClusterSpec.Member> members =
         found.spec().members().stream()
@@ -68,42 +63,6 @@ public class ActivityService {
           .withRemedy("quorate member list " + cluster)
           .asException();
     }
-    return new ActivityView.Logs(
-        cluster, members.stream().map(m -> log(found, m, Math.min(lines, MOST_LINES))).toList());
-  }
-
-  private ActivityView.MemberLog log(Cluster cluster, ClusterSpec.Member member, int lines) {
-    Optional<OperationOutcome> outcome =
-        context.agents().seen(member.host()).filter(s -> s.connected()).isEmpty()
-            ? Optional.empty()
-            : operations.run(
-                member.host(),
-                Optional.of(cluster.name()),
-                Optional.of(member.name()),
-                new Operation.ReadLog(
-                    cluster.name(),
-                    lines,
-                    WatchedMembers.identity(cluster, member.name())
-                        .filter(id -> runsAsBefore(cluster, member))));
-    List<String> text =
-        outcome
-            .map(
-                found ->
-                    switch (found.result()) {
-                      case LogText(String lastLines) -> lastLines.lines().toList();
-                      case Failed failed -> List.of("(%s)".formatted(failed.sentence()));
-                      default -> List.<String>of();
-                    })
-            .orElse(List.of("(host %s did not answer)".formatted(member.host())));
-    return new ActivityView.MemberLog(member.name().value(), member.host().value(), text);
-  }
-
-  private boolean runsAsBefore(Cluster cluster, ClusterSpec.Member member) {
-    return context
-        .latest(cluster)
-        .view()
-        .placement(member.name(), member.host())
-        .filter(Placement::runsAsBefore)
-        .isPresent();
+    return logs.read(found, members, lines, since);
   }
 }

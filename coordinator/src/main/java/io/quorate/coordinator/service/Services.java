@@ -2,6 +2,8 @@ package io.quorate.coordinator.service;
 
 import io.quorate.coordinator.service.adopt.AdoptionService;
 import io.quorate.coordinator.service.adopt.ExpiredCertificates;
+import io.quorate.coordinator.service.inspect.DiagnosisService;
+import io.quorate.coordinator.service.inspect.DiskService;
 import io.quorate.coordinator.service.maintain.MaintenanceService;
 import io.quorate.coordinator.store.Audit;
 
@@ -17,6 +19,8 @@ public record Services(
     ReleaseService releases,
     SnapshotService snapshots,
     MaintenanceService maintenance,
+    DiskService disks,
+    DiagnosisService diagnosis,
     ActivityService activity,
     OperatorService operators,
     CoordinatorService coordinator,

@@ -77,6 +77,17 @@ record ReportedOutcomes(Store store, UploadArea uploads) {
           case Operation.DrillSnapshot drill -> reported instanceof DrilledSnapshot;
           case Operation.CheckHost check ->
               reported instanceof CheckedHost(var checks) && checks.size() <= MOST_CHECKS;
+          case Operation.InspectHost inspect ->
+              reported instanceof CheckedHost(var checks) && checks.size() <= MOST_CHECKS;
+          case Operation.ReadDisks read -> reported instanceof OperationOutcome.DiskReadings;
+          case Operation.ProbeDisk probe -> reported instanceof OperationOutcome.ProbedDisk;
+          case Operation.OpenPorts open -> reported instanceof OperationOutcome.ClosedPorts;
+          case Operation.TryPorts(var ports) ->
+              reported instanceof OperationOutcome.TriedPorts(var attempts)
+                  && attempts.stream()
+                      .map(OperationOutcome.PortAttempt::port)
+                      .toList()
+                      .equals(ports);
           case Operation.ReadLog read -> reported instanceof LogText;
           case Operation.UpgradeAgent(var version, var packages) ->
               reported instanceof UpgradedAgent(var upgraded) && upgraded.equals(version);

@@ -11,7 +11,9 @@ import io.quorate.common.model.OperationOutcome.LogText;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /** Stores the operations that were sent to hosts, with their outcomes. */
@@ -29,6 +31,12 @@ public final class SentOperations {
 
   private final StoreChanges changes;
   private final InMemoryRecords<Sent> operations;
+
+  /**
+   * Only in memory, by their ids. Nobody needs the answer after the request that waits for it has
+   * ended.
+   */
+  private final Map<String, Sent> questions = new ConcurrentHashMap<>();
 
   public record Sent(
       Operation operation,
@@ -83,14 +91,36 @@ public final class SentOperations {
   }
 
   /**
+   * Adds an operation that is not stored, and belongs to no cluster. The caller must {@link
+   * #forget} it.
+   */
+  public void addQuestion(Operation operation, HostName host, Instant at) {
+    questions.put(
+        operation.id(),
+        new Sent(
+            operation,
+            host,
+            Optional.empty(),
+            Optional.empty(),
+            at,
+            Optional.empty(),
+            Optional.empty()));
+  }
+
+  /**
    * Records the outcome of an operation. Only the first outcome counts. Returns false if this one
    * is ignored, because there was one before or the operation is unknown.
    */
   public boolean finish(OperationOutcome outcome, Instant at) {
+    Sent question = questions.get(outcome.operationId());
+    if (question != null) {
+      return question.outcome().isEmpty()
+          && questions.replace(outcome.operationId(), question, question.finished(outcome, at));
+    }
     return changes.make(
         change -> {
           Optional<Sent> open =
-              find(outcome.operationId()).filter(sent -> sent.outcome().isEmpty());
+              stored(outcome.operationId()).filter(sent -> sent.outcome().isEmpty());
           open.ifPresent(sent -> operations.put(change, sent.finished(storable(outcome), at)));
           return open.isPresent();
         });
@@ -115,11 +145,18 @@ public final class SentOperations {
   }
 
   public Optional<Sent> find(String id) {
+    return Optional.ofNullable(questions.get(id)).or(() -> stored(id));
+  }
+
+  private Optional<Sent> stored(String id) {
     return operations.in(WITH_ID + id).stream().findFirst();
   }
 
   /** Removes an operation whose result is stored elsewhere or is not needed any more. */
   public void forget(String id) {
+    if (questions.remove(id) != null) {
+      return;
+    }
     changes.make(
         change -> {
           find(id).ifPresent(sent -> operations.remove(change, id(sent)));
@@ -141,7 +178,10 @@ public final class SentOperations {
 
   /** Returns the operations of a host that have no outcome yet, the oldest first. */
   public List<Sent> open(HostName host) {
-    return sorted(operations.in(OF_HOST + host)).filter(s -> s.outcome().isEmpty()).toList();
+    Stream<Sent> asked = questions.values().stream().filter(sent -> sent.host().equals(host));
+    return sorted(Stream.concat(operations.in(OF_HOST + host).stream(), asked).toList())
+        .filter(s -> s.outcome().isEmpty())
+        .toList();
   }
 
   /** Returns the operations of a cluster, the oldest first. */

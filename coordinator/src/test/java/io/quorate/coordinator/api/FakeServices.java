@@ -1,5 +1,6 @@
 package io.quorate.coordinator.api;
 
+import io.quorate.common.error.Code;
 import io.quorate.common.error.Problem;
 import io.quorate.coordinator.apiv1.AccessView;
 import io.quorate.coordinator.apiv1.ActivityView;
@@ -27,6 +28,7 @@ import io.quorate.coordinator.store.Audit;
 import io.quorate.coordinator.store.etcd.TestTerms;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -75,6 +77,8 @@ public final class FakeServices {
         catalogue,
         new Snapshots(),
         new FakeMaintenance(told),
+        new FakeDisks(told),
+        new FakeDiagnosis(told),
         new Activity(),
         operators,
         new FakeCoordinator(told),
@@ -419,7 +423,8 @@ public final class FakeServices {
     }
 
     @Override
-    public ActivityView.Logs logs(String cluster, Optional<String> member, int lines) {
+    public ActivityView.Logs logs(
+        String cluster, Optional<String> member, int lines, Instant since) {
       return told.answer(
           "logs " + member.orElse("all") + " " + lines,
           cluster,
@@ -427,7 +432,26 @@ public final class FakeServices {
               "prod",
               List.of(
                   new ActivityView.MemberLog(
-                      "etcd-1", "node-1", List.of("ready to serve", "\u001b[31mred\u0007")))));
+                      "etcd-1", "node-1", List.of("ready to serve", "\u001b[31mred\u0007"))),
+              List.of(
+                  new ActivityView.LogEntry(
+                      Optional.of(ViewSamples.NOW),
+                      "etcd-1",
+                      "info",
+                      "ready to serve",
+                      "{\"msg\":\"ready to serve\"}"),
+                  new ActivityView.LogEntry(
+                      Optional.empty(),
+                      "etcd-1",
+                      "",
+                      "\u001b[31mred\u0007",
+                      "\u001b[31mred\u0007")),
+              List.of(
+                  Finding.of(
+                      Code.Q3003,
+                      "host node-2 did not answer",
+                      "etcd-2",
+                      "quorate host describe node-2"))));
     }
   }
 }

@@ -41,6 +41,7 @@ class RolesTest {
           Map.entry(Requests.Replace.class, "{\"with\":\"node-4\"}"),
           Map.entry(Requests.Move.class, "{\"to\":\"node-4\"}"),
           Map.entry(Requests.Defragment.class, "{}"),
+          Map.entry(Requests.ProbeDisk.class, "{\"directory\":\"/var\"}"),
           Map.entry(Requests.Restart.class, "{}"),
           Map.entry(Requests.RotateCertificates.class, "{}"),
           Map.entry(Requests.ReplaceAuthorities.class, "{\"phase\":\"start\"}"),

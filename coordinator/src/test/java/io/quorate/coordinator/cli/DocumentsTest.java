@@ -88,6 +88,9 @@ class DocumentsTest {
         }
       } else if (!at.getSubcommands().isEmpty() && word.matches("[a-z][a-z-]*")) {
         CommandLine next = at.getSubcommands().get(word);
+        if (next == null && !at.getCommandSpec().positionalParameters().isEmpty()) {
+          continue;
+        }
         if (next == null) {
           missing.add(word);
           return missing;

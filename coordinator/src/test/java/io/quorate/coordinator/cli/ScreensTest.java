@@ -80,6 +80,18 @@ class ScreensTest {
   }
 
   @Test
+  void inspection() {
+    everyFormat("disk", "prod");
+    line.run("disk");
+    line.run("disk", "probe", "node-1", "--directory", "/data");
+    everyFormat("diagnose", "prod");
+    line.run("diagnose", "prod", "--quick");
+    line.run("logs", "prod", "--since", "10m", "--raw");
+    line.run("logs", "prod", "--since", "yesterday");
+    Golden.transcript("inspection", line.transcript());
+  }
+
+  @Test
   void plan() {
     everyFormat("plan", "-f", file);
     line.services().plan(ViewSamples.nothingToDo());

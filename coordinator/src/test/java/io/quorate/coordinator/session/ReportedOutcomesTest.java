@@ -161,4 +161,15 @@ class ReportedOutcomesTest {
             HostName.of("node-2"), new OperationOutcome("op-1", 1, new LogText("x")), Samples.NOW));
     assertEquals(Optional.empty(), store.operations().find("op-1").flatMap(Sent::outcome));
   }
+
+  @Test
+  void aHostCannotReportAboutOtherPortsThanItWasToTry() throws Exception {
+    OperationOutcome.PortAttempt other =
+        new OperationOutcome.PortAttempt(
+            new Operation.Port("10.0.0.9", 2380), OperationOutcome.Reach.REJECTED);
+
+    becomesFailure(
+        new Operation.TryPorts(List.of(new Operation.Port("10.0.0.1", 2380))),
+        new OperationOutcome.TriedPorts(List.of(other)));
+  }
 }

@@ -15,6 +15,7 @@ public final class BenchMain {
           new UpgradeBench(),
           new ReplaceBench(),
           new SnapshotBench(),
+          new ProbeBench(),
           new JoinBench(),
           new FleetBench(),
           new CliBench(),

@@ -202,7 +202,7 @@ class AdoptTest {
     String snapshot = fleet.json("snapshot", "save", "k8s").getString("id");
     fleet.quorate("snapshot", "verify", "k8s", snapshot, "--drill").orThrow();
     for (String member : HandMadeCluster.NAMES) {
-      CommandOutcome log = fleet.quorate("logs", "k8s", member);
+      CommandOutcome log = fleet.quorate("logs", "k8s", member, "--raw", "--since=1h");
       assertTrue(log.out().contains("\"level\":\"info\""), log::toString);
     }
     Await.until(

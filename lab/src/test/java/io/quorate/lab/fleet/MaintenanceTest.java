@@ -94,6 +94,12 @@ class MaintenanceTest {
   void aClusterAtItsQuotaAcceptsWritesAfterOneCommand() {
     fillToQuota();
     Trial.said(fleet.quorate("alarm", "list", "prod"), 3, "NOSPACE");
+    Trial.said(
+        fleet.quorate("diagnose", "prod"),
+        3,
+        "has reached its quota",
+        "the quota is 64 MiB",
+        "quorate alarm clear prod");
     prod = prod.with("etcd", "{quota-backend-bytes: 48MiB}"); // less than the values need
     Proof.succeeded(fleet.applyWith(prod, new String[] {"--accept", "alarm.nospace"}));
     Trial.said(fleet.quorate("alarm", "clear", "prod", "-y"), 1, "Q2104", "delete keys");
@@ -203,6 +209,7 @@ class MaintenanceTest {
     Trial.said(fleet.quorate("member", "isolate", "prod", "-y"), 0, "Nothing to do");
     LabHost host = fleet.lab().host(2);
     alterData(host, "first");
+    Trial.said(fleet.quorate("diagnose", "prod"), 3, "the data of etcd-h2 differs");
 
     change("{compareEvery: 1m}");
 

@@ -105,7 +105,7 @@ class WrongUseTest {
     Path database = data.resolve("member/snap/db");
     Files.createDirectories(database.getParent());
     Files.writeString(database, "somebody's");
-    says(refused(good(), 7, "Q1313"), "Q2012 node-1", "data of another member");
+    says(refused(good(), 7, "Q1313"), "Q2012 node-1", "data that Quorate did not create");
     assertEquals("somebody's", Files.readString(database));
     Files.delete(database);
     Files.delete(data.resolve("member/snap"));

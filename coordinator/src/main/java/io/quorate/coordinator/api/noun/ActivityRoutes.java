@@ -13,6 +13,7 @@ import io.quorate.coordinator.apiv1.ActivityView;
 import io.quorate.coordinator.pki.Role;
 import io.quorate.coordinator.service.ActivityService;
 import io.quorate.coordinator.store.Audit;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
@@ -20,6 +21,8 @@ import java.util.concurrent.Semaphore;
 /** The routes for events, members' logs and the audit trail, and for the caller's own identity. */
 public final class ActivityRoutes {
   private static final int VERIFYING_AT_ONCE = 2;
+
+  private static final long YEAR_10000 = 253_402_300_800_000L;
 
   private ActivityRoutes() {}
 
@@ -42,6 +45,7 @@ public final class ActivityRoutes {
             .summary("Show the last lines of members' logs")
             .query("member", "string", "only of this member")
             .query("lines", "integer", "so many of each, 100 unless told")
+            .query("since", "integer", "only lines since then, in milliseconds since 1970")
             .gives(ActivityView.Logs.class)
             .answers(ask -> logs(activity, ask)),
         Route.get("/v1/audit")
@@ -70,7 +74,11 @@ public final class ActivityRoutes {
   private static Answer logs(ActivityService activity, ApiRequest ask) {
     Optional<String> member = ask.text("member").map(name -> MemberName.of(name).value());
     return Answer.of(
-        activity.logs(ask.cluster(), member, (int) ask.number("lines", 100, 1, 10_000)));
+        activity.logs(
+            ask.cluster(),
+            member,
+            (int) ask.number("lines", 100, 1, 10_000),
+            Instant.ofEpochMilli(ask.number("since", 0, 0, YEAR_10000))));
   }
 
   private static Answer audited(Audit audit, ApiRequest ask) {

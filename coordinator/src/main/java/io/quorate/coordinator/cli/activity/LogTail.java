@@ -1,22 +1,32 @@
 package io.quorate.coordinator.cli.activity;
 
+import io.quorate.coordinator.apiv1.ActivityView.LogEntry;
+import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 
-/** Finds the new lines of a log by comparing its last lines with those of the previous request. */
+/** Finds the new lines of one member's log, when requests overlap. */
 final class LogTail {
-  private LogTail() {}
+  private List<LogEntry> before = List.of();
 
-  /**
-   * Returns the lines that are new. The end of the old lines is the beginning of the present ones,
-   * so this leaves out the longest such overlap. Without an overlap, all lines are new.
-   */
-  static List<String> fresh(List<String> before, List<String> now) {
-    for (int overlap = Math.min(before.size(), now.size()); overlap > 0; overlap--) {
-      List<String> end = before.subList(before.size() - overlap, before.size());
-      if (now.subList(0, overlap).equals(end)) {
-        return now.subList(overlap, now.size());
+  /** The time of the newest line so far. The next request begins there. */
+  Optional<Instant> position() {
+    return before.isEmpty() ? Optional.empty() : before.getLast().time();
+  }
+
+  /** Returns the lines after the longest end of the previous answer that this one contains. */
+  List<LogEntry> fresh(List<LogEntry> now) {
+    int known = 0;
+    for (int length = 1; length <= before.size(); length++) {
+      int at =
+          Collections.indexOfSubList(now, before.subList(before.size() - length, before.size()));
+      if (at < 0) {
+        break;
       }
+      known = at + length;
     }
-    return now;
+    before = now.isEmpty() ? before : now;
+    return now.subList(known, now.size());
   }
 }

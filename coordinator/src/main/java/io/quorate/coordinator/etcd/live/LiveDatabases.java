@@ -4,6 +4,7 @@ import io.quorate.common.model.KeySpace;
 import io.quorate.common.model.MemberName;
 import io.quorate.coordinator.etcd.Databases;
 import io.quorate.coordinator.etcd.EtcdAccess;
+import io.quorate.coordinator.etcd.EtcdMetrics;
 import io.quorate.coordinator.etcd.EtcdRefusal;
 import io.quorate.coordinator.etcd.EtcdResult;
 import io.quorate.coordinator.etcd.MemberInspector;
@@ -85,6 +86,15 @@ public final class LiveDatabases implements Databases, MemberInspector {
               hash.getCompactRevision(),
               Integer.toUnsignedLong(hash.getHash()));
         });
+  }
+
+  @Override
+  public EtcdResult<EtcdMetrics> metrics(EtcdAccess access, MemberName member) {
+    return ask(
+        access,
+        member,
+        SHORT_QUESTION,
+        (connection, deadline) -> EtcdMetrics.parse(connection.page("/metrics", deadline)));
   }
 
   private interface Question<T> {

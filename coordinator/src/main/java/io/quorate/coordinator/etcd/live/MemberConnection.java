@@ -32,6 +32,7 @@ import io.quorate.coordinator.etcd.rpc.StatusRequest;
 import io.quorate.coordinator.etcd.rpc.StatusResponse;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.http.HttpClientResponse;
@@ -73,6 +74,9 @@ final class MemberConnection implements AutoCloseable {
    * takes longer there, so it must not be necessary for each observation.
    */
   private static final int SILENT_LOCAL_SECONDS = 60;
+
+  /** The metrics have about 200 KiB. */
+  private static final int LARGEST_TEXT = 4 << 20;
 
   private static final int BULK_WINDOW = 2 << 20;
 
@@ -325,23 +329,38 @@ final class MemberConnection implements AutoCloseable {
 
   /** Returns what etcd serves at /version: the version of the server and of the cluster. */
   JsonObject version(Deadline deadline) throws CallFailed {
-    String body =
-        await(
-            http.request(
-                    new RequestOptions()
-                        .setServer(address)
-                        .setMethod(HttpMethod.GET)
-                        .setHost(address.isInetSocket() ? address.host() : "localhost")
-                        .setPort(address.isInetSocket() ? address.port() : 80)
-                        .setURI("/version"))
-                .compose(request -> request.send().compose(HttpClientResponse::body))
-                .map(buffer -> buffer.toString()),
-            deadline);
     try {
-      return new JsonObject(body);
+      return new JsonObject(page("/version", deadline));
     } catch (DecodeException e) {
       throw new CallFailed("", "not etcd's version: " + e.getMessage());
     }
+  }
+
+  /** Returns a text that etcd serves over HTTP. Refuses one that is too large. */
+  String page(String path, Deadline deadline) throws CallFailed {
+    RequestOptions options =
+        new RequestOptions()
+            .setServer(address)
+            .setMethod(HttpMethod.GET)
+            .setHost(address.isInetSocket() ? address.host() : "localhost")
+            .setPort(address.isInetSocket() ? address.port() : 80)
+            .setURI(path);
+    return await(
+        http.request(options).compose(request -> request.send().compose(MemberConnection::text)),
+        deadline);
+  }
+
+  private static Future<String> text(HttpClientResponse response) {
+    Buffer body = Buffer.buffer();
+    response.handler(
+        piece -> {
+          if (body.length() + piece.length() > LARGEST_TEXT) {
+            response.request().reset();
+          } else {
+            body.appendBuffer(piece);
+          }
+        });
+    return response.end().map(end -> body.toString());
   }
 
   <Q extends Message, R extends Message> R call(

@@ -2,13 +2,41 @@ package io.quorate.coordinator.service.check;
 
 import io.quorate.common.error.Code;
 import io.quorate.common.error.Problem;
+import io.quorate.common.model.OperationOutcome;
 import io.quorate.common.model.OperationOutcome.HostCheck;
 import io.quorate.coordinator.apiv1.CheckReport.Check;
 import io.quorate.coordinator.apiv1.CheckReport.Result;
+import java.util.Map;
 
 /** Creates the results of preflight checks. */
 final class CheckResults {
+  /** By the name of the check, for those checks that share a code. */
+  private static final Map<String, String> REMEDIES =
+      Map.of(
+          "clock.sync", "install chrony, or run timedatectl set-ntp true",
+          "disk.fsync",
+              "give the WAL a faster disk (paths); quorate disk probe measures more exactly",
+          "firewall",
+              "allow the peer port for the other members, and the client port for them, the clients and the coordinator",
+          "etcd.services",
+              "if nobody needs it, stop it with systemctl disable --now; otherwise make sure that it uses other ports",
+          "selinux", "if etcd does not start, look for denials with ausearch -m avc -c etcd",
+          "apparmor", "allow etcd's program and directories in this profile",
+          "limit.files",
+              "raise fs.nr_open or the agent's own limit, or set a lower unit: {LimitNOFILE: …}",
+          "memory", "add memory or move other programs away; etcd's documentation recommends 8 GiB",
+          "memory.swap",
+              "run swapoff -a, because a member that waits for swapped memory misses its heartbeats");
+
   private CheckResults() {}
+
+  /** An old agent does not know the newer checks. That must not prevent a change. */
+  static Check notChecked(String host, String name, OperationOutcome.Failed failed) {
+    return warned(
+        host,
+        name,
+        Problem.of(failed.code(), "not checked: " + failed.sentence(), failed.remedy()));
+  }
 
   static Check fromHost(String host, HostCheck check) {
     String code = check.code().map(Code::name).orElse("");
@@ -19,11 +47,15 @@ final class CheckResults {
         result,
         code,
         check.detail(),
-        result == Result.FAIL ? remedy(host, code) : "");
+        result == Result.PASS ? "" : remedy(host, check.name(), code));
   }
 
   /** An agent only says what it found. What the operator can do about it is added here. */
-  private static String remedy(String host, String code) {
+  private static String remedy(String host, String name, String code) {
+    String onHost = REMEDIES.get(name);
+    if (onHost != null) {
+      return "on %s: %s".formatted(host, onHost);
+    }
     return switch (code) {
       case "Q2010" ->
           "on %s: ss -ltnp tells who has it; free it or choose other ports".formatted(host);

@@ -4,11 +4,6 @@ import io.quorate.common.error.Code;
 import io.quorate.common.error.Problem;
 import io.quorate.common.model.HostName;
 import io.quorate.common.model.MemberConfig;
-import io.quorate.common.model.Operation;
-import io.quorate.common.model.OperationOutcome;
-import io.quorate.common.model.OperationOutcome.CheckedHost;
-import io.quorate.common.model.OperationOutcome.Failed;
-import io.quorate.common.model.OperationOutcome.HostCheck;
 import io.quorate.common.model.Seed;
 import io.quorate.coordinator.apiv1.CheckReport;
 import io.quorate.coordinator.apiv1.CheckReport.Check;
@@ -36,7 +31,11 @@ import java.util.concurrent.atomic.LongAdder;
 
 /**
  * Checks before a change whether it can succeed. The coordinator checks what it knows about each
- * host, and asks hosts that will get a new member to check themselves.
+ * host, and asks hosts that will get a new member to check themselves. All hosts are asked at the
+ * same time.
+ *
+ * <p>A change only runs the checks that can refuse it. {@code quorate check} also inspects the
+ * operating systems, and the connections between the members that run already.
  */
 public final class Preflight {
   private static final int RETRIES = 3;
@@ -45,20 +44,21 @@ public final class Preflight {
   private static final long WAL_BYTES = 128L << 20;
 
   private final ServiceContext context;
-  private final HostOperations operations;
+
+  private final HostInspection hosts;
   private final HostChecks hostChecks;
   private final Map<String, LongAdder> failures = new ConcurrentHashMap<>();
 
   public Preflight(ServiceContext context, HostOperations operations) {
     this.context = context;
-    this.operations = operations;
+    this.hosts = new HostInspection(operations);
     this.hostChecks = new HostChecks(context);
   }
 
   /** Refuses with Q1313 if a check fails that is not ignored. */
   public void require(ClusterSpec wanted, String operation, List<String> ignore) {
     List<Check> failed =
-        check(wanted, operation, ignore).checks().stream()
+        check(wanted, operation, ignore, false).checks().stream()
             .filter(c -> c.result() == Result.FAIL)
             .toList();
     if (failed.isEmpty()) {
@@ -103,7 +103,7 @@ public final class Preflight {
           .ifPresent(
               d -> configs.put(member.host(), d.of(member).withRun(MemberConfig.Run.PREPARED)));
     }
-    configs.forEach((host, config) -> askHost(host, config, checks));
+    checks.addAll(hosts.ofMembers(configs));
     for (Check check : checks) {
       if (check.result() == Result.FAIL) {
         throw Problem.of(
@@ -118,6 +118,11 @@ public final class Preflight {
   }
 
   public CheckReport check(ClusterSpec wanted, String operation, List<String> ignore) {
+    return check(wanted, operation, ignore, true);
+  }
+
+  private CheckReport check(
+      ClusterSpec wanted, String operation, List<String> ignore, boolean isComplete) {
     Optional<Cluster> existing = context.store().clusters().find(wanted.cluster());
     Intent intent =
         existing.map(Cluster::intent).orElseGet(() -> Intents.declared("check", "check", now()));
@@ -135,7 +140,7 @@ public final class Preflight {
     for (ClusterSpec.Member member : wanted.members()) {
       checkHost(member, situation, next, checks, newMembers);
     }
-    newMembers.forEach((host, config) -> askHost(host, config, checks));
+    checks.addAll(hosts.of(situation, newMembers, isComplete));
     checks.stream()
         .filter(c -> c.result() == Result.FAIL)
         .forEach(c -> failures.computeIfAbsent(c.name(), name -> new LongAdder()).increment());
@@ -250,30 +255,5 @@ public final class Preflight {
                     .filter(i -> i.document().equals(d))
                     .isPresent())
         .isPresent();
-  }
-
-  private void askHost(HostName host, MemberConfig config, List<Check> checks) {
-    Optional<OperationOutcome> outcome =
-        operations.run(
-            host, Optional.empty(), Optional.empty(), new Operation.CheckHost(List.of(config)));
-    if (outcome.isEmpty()) {
-      checks.add(
-          CheckResults.failed(
-              host.value(),
-              "host.answers",
-              Problem.of(Code.Q3003, "host %s did not answer in time".formatted(host))));
-      return;
-    }
-    switch (outcome.get().result()) {
-      case CheckedHost(List<HostCheck> found) ->
-          found.forEach(check -> checks.add(CheckResults.fromHost(host.value(), check)));
-      case Failed failed ->
-          checks.add(
-              CheckResults.failed(
-                  host.value(),
-                  "host.ready",
-                  Problem.of(failed.code(), failed.sentence(), failed.remedy())));
-      default -> {}
-    }
   }
 }

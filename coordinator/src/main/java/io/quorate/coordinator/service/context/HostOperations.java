@@ -1,13 +1,17 @@
 package io.quorate.coordinator.service.context;
 
+import io.quorate.common.error.Code;
 import io.quorate.common.model.ClusterName;
 import io.quorate.common.model.HostName;
 import io.quorate.common.model.MemberName;
 import io.quorate.common.model.Operation;
 import io.quorate.common.model.OperationOutcome;
+import io.quorate.coordinator.observe.Agents;
 import io.quorate.coordinator.store.SentOperations.Sent;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -21,6 +25,8 @@ public class HostOperations {
   /** The longest time that a request waits for an operation, for example for a drill. */
   public static final Duration LONGEST = Duration.ofMinutes(30);
 
+  private static final Duration WRONG_CLOCK = Duration.ofDays(1);
+
   private final ServiceContext context;
   private final long epoch;
   private final Duration timeout;
@@ -31,6 +37,61 @@ public class HostOperations {
     this.context = context;
     this.epoch = epoch;
     this.timeout = timeout;
+  }
+
+  /** A task that changes nothing, and the host that is to answer it. */
+  public record Question(HostName host, Operation.Task task) {}
+
+  /**
+   * Asks all hosts at the same time. Returns the answers in the order of the questions. If a host
+   * is not connected or does not answer in time, its answer is a failure with Q3003.
+   */
+  public Map<Question, OperationOutcome.Result> ask(List<Question> questions) {
+    return ask(questions, timeout);
+  }
+
+  public Map<Question, OperationOutcome.Result> ask(List<Question> questions, Duration longest) {
+    Instant end = context.now().plus(longest);
+    Map<Question, String> ids = new LinkedHashMap<>();
+    try {
+      questions.stream()
+          .distinct()
+          .filter(question -> isConnected(question.host()))
+          .forEach(question -> ids.put(question, send(question, end)));
+      Map<Question, OperationOutcome.Result> answers = new LinkedHashMap<>();
+      for (Question question : questions) {
+        answers.put(
+            question,
+            Optional.ofNullable(ids.get(question))
+                .map(waiting::get)
+                .flatMap(answer -> await(answer, Duration.between(context.now(), end)))
+                .map(OperationOutcome::result)
+                .orElseGet(() -> silence(question.host())));
+      }
+      return answers;
+    } finally {
+      ids.values().forEach(waiting::remove);
+      ids.values().forEach(context.store().operations()::forget);
+    }
+  }
+
+  private boolean isConnected(HostName host) {
+    return context.agents().seen(host).filter(Agents.LastContact::connected).isPresent();
+  }
+
+  private static OperationOutcome.Failed silence(HostName host) {
+    return new OperationOutcome.Failed(
+        Code.Q3003, "host %s did not answer".formatted(host), "quorate host describe " + host);
+  }
+
+  private String send(Question question, Instant end) {
+    // A host whose clock is wrong must answer too, and a late answer does no harm.
+    Operation operation =
+        new Operation("ask-" + context.newId(8), epoch, end.plus(WRONG_CLOCK), question.task());
+    waiting.put(operation.id(), new CompletableFuture<>());
+    context.store().operations().addQuestion(operation, question.host(), context.now());
+    context.agents().send(question.host(), operation);
+    return operation.id();
   }
 
   public Optional<OperationOutcome> run(

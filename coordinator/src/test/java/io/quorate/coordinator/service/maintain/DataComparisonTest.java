@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.quorate.common.model.MemberName;
 import io.quorate.coordinator.etcd.EtcdAccess;
+import io.quorate.coordinator.etcd.EtcdMetrics;
 import io.quorate.coordinator.etcd.EtcdResult;
 import io.quorate.coordinator.etcd.MemberInspector;
 import io.quorate.coordinator.plan.Scenes;
@@ -22,6 +23,11 @@ class DataComparisonTest {
     Iterator<Integer> next = answers.replace(" ", "").chars().boxed().iterator();
     MemberInspector etcd =
         new MemberInspector() {
+          @Override
+          public EtcdResult<EtcdMetrics> metrics(EtcdAccess access, MemberName member) {
+            throw new AssertionError("a comparison needs no metrics");
+          }
+
           @Override
           public EtcdResult<Long> revision(EtcdAccess access, MemberName member) {
             return new EtcdResult.Ok<>(member.value().equals("etcd-2") ? 90L : 100L);
