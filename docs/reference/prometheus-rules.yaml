@@ -125,10 +125,10 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The clock of {{ $labels.host }} is apart from the coordinator's."
-          runbook: docs/runbooks/certificate-ending.md
+          runbook: docs/runbooks/clock-wrong.md
       - alert: QuoratePreflightFails
         expr: increase(quorate_preflight_failures_total[1h]) > 5
         labels: {severity: info}
         annotations:
           summary: "The check {{ $labels.check }} keeps failing; quorate explain tells more."
-          runbook: docs/errors.md
+          runbook: docs/runbooks/preflight-fails.md

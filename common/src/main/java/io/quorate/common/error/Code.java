@@ -26,6 +26,7 @@ public enum Code {
   Q1103("the release is not in the catalogue"),
   Q1104("the release is in use"),
   Q1105("the archive holds something dangerous"),
+  Q1106("the release cannot be downloaded"),
   // 12xx hosts and identities
   Q1201("unknown host"),
   Q1202("the token is unknown, used or expired"),

@@ -22,6 +22,7 @@ import io.quorate.coordinator.cli.core.Session;
 import io.quorate.coordinator.cli.database.AlarmCommand;
 import io.quorate.coordinator.cli.database.CompactCommand;
 import io.quorate.coordinator.cli.database.DefragCommand;
+import io.quorate.coordinator.cli.export.ExportCommand;
 import io.quorate.coordinator.cli.fleet.AdoptCommand;
 import io.quorate.coordinator.cli.fleet.CoordinatorCommand;
 import io.quorate.coordinator.cli.fleet.ForgetCommand;
@@ -68,6 +69,7 @@ final class Commands {
     ALL.put("alarm", AlarmCommand::new);
     ALL.put("client-cert", ClientCertCommand::new);
     ALL.put("env", EnvCommand::new);
+    ALL.put("export", ExportCommand::new);
     ALL.put("logs", LogsCommand::new);
     ALL.put("events", EventsCommand::new);
     ALL.put("audit", AuditCommand::new);

@@ -43,7 +43,9 @@ class PrometheusRulesTest {
           .forEach(unknown::add);
       Map<String, Object> annotations = dict(rule.get("annotations"));
       Path runbook = ROOT.resolve(String.valueOf(annotations.get("runbook")));
-      assertTrue(Files.exists(runbook), runbook.toString());
+      assertTrue(
+          runbook.startsWith(ROOT.resolve("docs/runbooks")) && Files.exists(runbook),
+          runbook.toString());
       LABEL
           .matcher(String.valueOf(annotations.get("summary")))
           .results()

@@ -3,6 +3,7 @@ package io.quorate.coordinator.cli.fleet;
 import io.quorate.common.error.Code;
 import io.quorate.common.error.Problem;
 import io.quorate.common.error.QuorateException;
+import io.quorate.common.model.EtcdVersion;
 import io.quorate.coordinator.apiv1.ReleaseView;
 import io.quorate.coordinator.cli.core.Api;
 import io.quorate.coordinator.cli.core.Confirmation;
@@ -11,6 +12,8 @@ import io.quorate.coordinator.cli.core.Session;
 import io.quorate.coordinator.cli.screen.HumanFormat;
 import io.quorate.coordinator.cli.screen.Table;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -29,11 +32,64 @@ public final class ReleaseCommand {
     this.session = session;
   }
 
-  @Command(name = "add", description = "Add a release archive as etcd publishes it")
+  @Command(
+      name = "add",
+      description = "Add a release archive as etcd publishes it, or download a version")
   int add(
-      @Parameters(paramLabel = "FILE") Path file,
+      @Parameters(paramLabel = "FILE|VERSION") String source,
       @Option(names = "--sha256", paramLabel = "HEX", description = "refuse any other archive")
-          Optional<String> sha256) {
+          Optional<String> sha256,
+      @Option(
+              names = "--arch",
+              paramLabel = "ARCH",
+              defaultValue = "amd64",
+              description = "of a download: amd64 by default, or arm64")
+          String architecture,
+      @Option(
+              names = "--mirror",
+              paramLabel = "URL",
+              description = "of a download; by default QUORATE_RELEASE_MIRROR, or the etcd project")
+          Optional<String> mirror) {
+    if (!source.matches("v?\\d+\\.\\d+\\.\\d+") || Files.isRegularFile(Path.of(source))) {
+      return upload(Path.of(source), sha256);
+    }
+    String from =
+        mirror
+            .or(() -> session.terminal().variable("QUORATE_RELEASE_MIRROR"))
+            .orElse(ReleaseDownload.UPSTREAM);
+    if (!from.startsWith("https://") && sha256.isEmpty()) {
+      throw Problem.of(
+              Code.Q1404,
+              "without https, anybody on the way could replace both the release and its checksum",
+              "use https, or add --sha256 HEX")
+          .asException();
+    }
+    return download(
+        new ReleaseDownload(
+            session.terminal(),
+            from,
+            EtcdVersion.parse(source.replace("v", "")),
+            Api.encoded(architecture)),
+        sha256);
+  }
+
+  private int download(ReleaseDownload download, Optional<String> sha256) {
+    session.say("downloading " + download.url());
+    String digest = sha256.orElseGet(download::sha256);
+    try {
+      Path file = Files.createTempFile("quorate-release", ".tar.gz");
+      file.toFile().deleteOnExit(); // also after Ctrl-C
+      try (OutputStream out = Files.newOutputStream(file)) {
+        download.archive(out);
+      }
+      return upload(file, Optional.of(digest));
+    } catch (IOException e) {
+      throw new QuorateException(
+          Problem.of(Code.Q1106, "no temporary file can be written").withCause(e.toString()), e);
+    }
+  }
+
+  private int upload(Path file, Optional<String> sha256) {
     FileBody body;
     try {
       body = FileBody.of(file);
